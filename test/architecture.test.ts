@@ -58,6 +58,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
     'observed-traffic': ['state', 'queries', 'consensus', 'forward', 'rpc', 'server-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
+    resources: ['state', 'fsm', 'consensus', 'autopilot'],
     'snapshot-schedule': ['state', 'fsm', 'consensus'],
     leader: [
       'state',

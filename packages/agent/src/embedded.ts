@@ -59,6 +59,8 @@ export async function startEmbeddedAgent({ hcl, machine: given, onLog, ...option
   });
   // Joining goes on in the background, because the members to join may start later.
   void running.joined;
+  // The server has logged the reason. The program goes on, so the agent stops instead of the process.
+  void running.failed?.then(() => running.stop());
   const [listen] = config.httpListen;
   return {
     nodeName: config.nodeName,

@@ -23,6 +23,8 @@ export interface ProcessAgent {
   readonly left: Promise<void>;
   /** Resolves with false when none of the configured addresses could be joined within `retry_max` attempts. */
   readonly joined: Promise<boolean>;
+  /** Resolves with the reason when a server cannot go on, for example because its log is damaged. The agent then has to be stopped. */
+  readonly failed?: Promise<Error> | undefined;
   /** Renders the last complete interval of measurements, one line for each series. */
   describeMetrics(): string;
   /** Stops all parts in the reverse order of their start. The agent does not leave its cluster by this. */
@@ -114,7 +116,12 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
 
   // 6. The node's services and checks, anti-entropy, the cache, and the answers to `lictor doctor`.
   const { agent, left } = await startLocalAgent(startup, gossip, role);
-  const surveyDeps = { ...deps, httpsIdentity: role.httpsIdentity, measureDisk: machine.measureDisk ?? measureDisk };
+  const surveyDeps = {
+    ...deps,
+    httpsIdentity: role.httpsIdentity,
+    serverVitals: role.vitals,
+    measureDisk: machine.measureDisk ?? measureDisk,
+  };
   const surveys = startSurveys(agent, gossip?.pools.lan, surveyDeps);
   onStop(surveys.stop);
 
@@ -126,7 +133,7 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   void (gossip?.inPool ?? Promise.resolve()).then(() => service?.ready());
   const joined = joinedEarly ?? gossip?.join() ?? Promise.resolve(true);
 
-  return { agent, left, joined, describeMetrics: () => formatInterval(telemetry.registry.json()) };
+  return { agent, left, joined, failed: role.failed, describeMetrics: () => formatInterval(telemetry.registry.json()) };
 }
 
 /** The code of `auto_config` is loaded only for a client that uses it. @throws LictorError */

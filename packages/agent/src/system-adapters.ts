@@ -3,7 +3,7 @@ import type { Clock } from '@lictor/protocol';
 import type { DiskUsage } from '@lictor/protocol/internal';
 import { systemClock } from '@lictor/protocol/system';
 import type { RaftStorage } from '@lictor/server';
-import type { RouteTo } from '@lictor/server/internal';
+import type { MemoryGauge, RouteTo } from '@lictor/server/internal';
 
 /** The clock, the network links and the disks that an agent uses. Tests replace them to inject faults. */
 export interface SystemAdapters {
@@ -15,8 +15,10 @@ export interface SystemAdapters {
   readonly wrapGossip: (transport: GossipTransport) => GossipTransport;
   /** Wraps the storage of the Raft log. Only servers have one. */
   readonly wrapStorage: (storage: RaftStorage) => RaftStorage;
-  /** Measures the file system of `data_dir`, for `lictor doctor`. Default: the operating system is asked. */
+  /** Measures the file system of `data_dir`, for `lictor doctor` and a leader's hand-over. Default: the operating system is asked. */
   readonly measureDisk?: (folder: string) => Promise<DiskUsage>;
+  /** Measures the memory of a server. Default: that of this process. */
+  readonly memory?: MemoryGauge;
 }
 
 /** The clock, links and disks of this machine. */

@@ -54,3 +54,4 @@ export { openArchive } from './consul-archive/open.ts';
 export { type PlannedChanges, planRestore, type RestorePlan } from './consul-archive/plan.ts';
 export { recordNameOf } from './consul-archive/read/records.ts';
 export { recordsAsJson } from './consul-archive/record-json.ts';
+export type { MemoryGauge } from './resources/memory-watch.ts';

@@ -2,7 +2,7 @@ import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
 import type { CaProviderFactory } from '@lictor/pki';
 import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
-import type { RequestLimits } from '@lictor/protocol/internal';
+import type { DiskUsage, RequestLimits, ServerVitals } from '@lictor/protocol/internal';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
@@ -22,6 +22,8 @@ import { TapRegistry } from './observed-traffic/taps.ts';
 import type { DialPeer } from './peering/context.ts';
 import { createGrpcDial } from './peering/grpc.ts';
 import type { PeeringPort } from './peering/manager.ts';
+import type { MemoryGauge } from './resources/memory-watch.ts';
+import { ResourceMonitor } from './resources/monitor.ts';
 import { createCalls } from './rpc/calls.ts';
 import type { ClientSettings } from './rpc/endpoints/auto-config/index.ts';
 import type { FireEvent } from './rpc/endpoints/event.ts';
@@ -50,6 +52,15 @@ export interface ServerDeps {
   readonly storage?: RaftStorage;
   /** Wraps the storage, for tests with failing disks. Default: the storage is used as it is. */
   readonly wrapStorage?: (storage: RaftStorage) => RaftStorage;
+  /** Measures the file system of a folder, so that a leader can hand over before its disk is full. Default: it is not measured. */
+  readonly measureDisk?: ((folder: string) => Promise<DiskUsage>) | undefined;
+  /** The memory of the process, near whose limit writes that add data are refused. Default: it is not watched. */
+  readonly memory?: MemoryGauge | undefined;
+  /**
+   * Is called once, when the server has stopped taking part for good, for example because its log is damaged. The program should then end.
+   * Default: the failure is only logged.
+   */
+  readonly onFailure?: ((error: LictorError) => void) | undefined;
   /** Carries Raft's messages and the calls between servers. Default: gRPC on the configured port. */
   readonly network?: ClusterNetwork;
   /** Maps the address of another server to the one to connect to. Default: the address itself. */
@@ -109,6 +120,8 @@ export interface Server {
   setSnapshotLimits(limits: SnapshotLimits): void;
   /** Changes the rates at which this server takes reads and writes. */
   setRequestLimits?(limits: RequestLimits): void;
+  /** Returns what `lictor doctor` needs to know of this server's disk and memory. */
+  vitals?(): ServerVitals;
   /** Leaves the cluster: transfers leadership, and waits until the other servers have removed this one. */
   leave(): Promise<void>;
   /** Ends running calls and leader tasks, and closes ports and files. The server stays a member of its cluster unless it has left. */
@@ -130,13 +143,25 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const fsm = new Fsm(store, COMMAND_HANDLERS, { clock, metrics, logger: logger.named('fsm') });
   const cluster = new Cluster(config, { ...ports, store, network, routeTo, candidates, federation });
   const storage = createStorage(config, given, logger.named('raft'));
+  const { dataDir, nodeId } = config;
+  const { measureDisk, memory } = given;
+  const resources: ResourceMonitor = new ResourceMonitor(config.nodeName, {
+    ...ports,
+    store,
+    memory,
+    measureDisk: measureDisk === undefined || dataDir === null ? undefined : () => measureDisk(dataDir),
+    consensus: () => consensus,
+    others: () => leader.autopilot.servers().filter(({ id }) => id !== nodeId),
+  });
   const consensus = new RaftConsensus(config, fsm, {
     ...ports,
+    resources,
     logger: logger.named('raft'),
     storage,
     createTransport: (clusterId) => cluster.createTransport(clusterId),
     nameOf: (id) => cluster.nameOf(id),
   });
+  void consensus.failed.then(given.onFailure);
   // The ACL system needs the forwarder, which is created later. It makes no call before `start`.
   const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
   const pool = given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes));
@@ -167,6 +192,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     store,
     consensus,
     remote: cluster.remote,
+    otherAddresses: () => cluster.otherAddresses(),
     toDatacenter: (datacenter) => cluster.toDatacenter(datacenter),
     nodeName: config.nodeName,
     dataDir: storage.dataDir,
@@ -188,6 +214,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     await consensus.start();
     await cluster.join(consensus, () => leader.featureLevel.required);
     traffic.start();
+    resources.start();
   };
 
   return {
@@ -207,6 +234,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     reloadTls: (material) => cluster.reloadTls(material),
     setSnapshotLimits: (limits) => consensus.setSnapshotLimits(limits),
     setRequestLimits: (limits) => limiter.setLimits(limits),
+    vitals: () => resources.vitals(),
     leave: () => cluster.leave(consensus),
     stop: async () => {
       // A start in progress must finish first. Otherwise it would open the port after the stop, and wait for leadership forever.
@@ -218,6 +246,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
       leader.autopilot.close();
       leader.snapshots?.close();
       usage.stop();
+      resources.stop();
       traffic.stop();
       leader.stop();
       await consensus.stop();

@@ -3,13 +3,15 @@ import { type Clock, doneWithin, isObject, shareCalls } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent';
 import { probesItsService } from '@lictor/mesh/internal';
 import { LICTOR_VERSION } from '@lictor/protocol';
-import type { AgentVitals, DiskUsage } from '@lictor/protocol/internal';
+import type { AgentVitals, DiskUsage, ServerVitals } from '@lictor/protocol/internal';
 import { OwnCertificates } from './own-certificates.ts';
 
 export interface VitalsDeps {
   readonly clock: Clock;
   readonly httpsIdentity: HttpsIdentity | undefined;
   readonly measureDisk: (folder: string) => Promise<DiskUsage>;
+  /** Undefined on a client agent. */
+  readonly serverVitals?: (() => ServerVitals | undefined) | undefined;
 }
 
 /** The vitals without the times, which are those of sending them. */
@@ -20,7 +22,7 @@ type DiskReading = Pick<Readings, 'disk' | 'diskError'>;
 const DISK_TIMEOUT_MS = 1000;
 
 /** Returns the function that examines this agent. Calls that overlap share one examination, so that a flood of queries costs little. */
-export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measureDisk }: VitalsDeps): () => Promise<Readings> {
+export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measureDisk, serverVitals }: VitalsDeps): () => Promise<Readings> {
   const certificates = new OwnCertificates(agent, httpsIdentity, clock);
   // A call to a hung file system holds a thread of the pool for good, so no second one is made while it lasts.
   const measure = shareCalls(measureDisk);
@@ -35,6 +37,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
   return shareCalls(async () => {
     const { dataDir, server, snapshots } = agent.config();
     const { error = '', deniedWrites = 0 } = agent.lastSync?.() ?? {};
+    const ofServer = serverVitals?.();
     return {
       version: LICTOR_VERSION,
       ...(await readDisk(dataDir)),
@@ -43,6 +46,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
       deniedWrites,
       absentProxies: countAbsentProxies(agent),
       snapshotIntervalMs: server ? Math.round(snapshots?.intervalMs ?? 0) : 0,
+      ...(ofServer !== undefined && { server: ofServer }),
     };
   });
 }

@@ -5,6 +5,7 @@ import type { GossipPool } from '@lictor/gossip';
 import type { CaProviderFactory } from '@lictor/pki';
 import type { TlsMaterial } from '@lictor/pki/tls';
 import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+import type { ServerVitals } from '@lictor/protocol/internal';
 import type { ServerConfig, ServerConfigOverrides } from '@lictor/server';
 import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
 import type { StoredSettings } from '../settings/resolve-config.ts';
@@ -54,6 +55,10 @@ export interface NodeRole {
   readonly httpsIdentity?: HttpsIdentity;
   /** A service of the role that shares `ports.grpc_tls`. */
   readonly sniService?: SniService;
+  /** Resolves with the reason when a server cannot go on. */
+  readonly failed?: Promise<Error>;
+  /** What a server knows of its disk and memory. */
+  readonly vitals?: () => ServerVitals | undefined;
   /** Starts the role. @throws LictorError `cancelled` when `signal` aborts while a client waits for its first certificate */
   start(signal?: AbortSignal): Promise<void>;
   /** Leaves the cluster for good. */

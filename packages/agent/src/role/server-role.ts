@@ -5,9 +5,11 @@ import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type 
 import { createServer, createServerConfig } from '@lictor/server';
 import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import { clientSettingsOf } from './auto-config/client-settings.ts';
+import { measureDisk } from '../doctor/disk-usage.ts';
 import { candidatesOf } from '../gossip/servers.ts';
 import { snapshotPlanOf } from '../snapshots/plan.ts';
 import { createCaProviders } from './ca-providers.ts';
+import { systemMemoryGauge } from './memory-gauge.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
@@ -26,12 +28,16 @@ export function createServerRole(
   const acl = config.aclEnabled
     ? { ...config.aclOptions, defaultPolicy: config.aclDefaultPolicy, primaryDatacenter: config.primaryDatacenter }
     : null;
+  const failed = Promise.withResolvers<Error>();
   const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
     snapshotPlan: snapshotPlanOf(config),
     caProviders: createCaProviders(config.connect, deps),
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,
+    measureDisk: machine.measureDisk ?? measureDisk,
+    memory: machine.memory ?? systemMemoryGauge(),
+    onFailure: failed.resolve,
     ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),
     ...(lan !== undefined && { clientSettings: () => clientSettingsOf(config, lan) }),
     ...(datacenters !== undefined && { datacenters }),
@@ -43,6 +49,8 @@ export function createServerRole(
     cacheRpc: withLocalWaits(server.port, config.datacenter, () => server.consensus.isLeader),
     leader: server.consensus,
     countProxies: () => countProxies(server.store.plainReader()),
+    failed: failed.promise,
+    vitals: () => server.vitals?.(),
     start: () => server.start(),
     leave: () => server.leave(),
     stop: () => server.stop(),

@@ -117,6 +117,7 @@ const SERVER_METRICS = [
     'raft.apply',
     'raft.barrier',
     'raft.leader.stalled',
+    'raft.log.failures',
     'raft.rpc.denied',
     'raft.rpc.dropped',
     'raft.rpc.rejected',
@@ -143,6 +144,7 @@ const SERVER_METRICS = [
     'rpc.query',
     'rpc.request',
     'rpc.request_error',
+    'server.memory.refused',
   ]),
   ...metrics('leader-reading', [
     'leader.replication.acl-policies.index',
@@ -158,8 +160,12 @@ const SERVER_METRICS = [
   ...metrics('level', [
     'raft.commitNumLogs',
     'raft.leader.dispatchNumLogs',
+    'raft.log.failed',
     'rpc.queries_blocking',
+    'server.disk.low',
     'server.isLeader',
+    'server.memory.full',
+    'server.memory.short',
     'session_ttl.active',
   ]),
   ...metrics('reading', [
@@ -171,6 +177,8 @@ const SERVER_METRICS = [
     'raft.applied_index',
     'raft.fsm.lastRestoreDuration',
     'raft.last_index',
+    'server.disk.free_bytes',
+    'server.memory.used_percent',
     'snapshot.scheduled.age',
     'snapshot.scheduled.failures',
     'snapshot.scheduled.interval',

@@ -70,6 +70,12 @@ export interface RaftStats {
   readonly numPeers: number;
   /** Whether the server knows a leader, has a vote and is not far behind. Only `Status.RaftStats` sets it. */
   readonly isReady?: boolean;
+  /** The code of the system's error, such as `ENOSPC`, while the server cannot write its log. */
+  readonly logFault?: string;
+  /** The free space on the disk of the log. It is absent when that is unknown. */
+  readonly freeDiskBytes?: number;
+  /** Whether the server is so near its memory limit that its state must not grow. */
+  readonly isOutOfMemory?: boolean;
 }
 
 const autopilotServer = object({

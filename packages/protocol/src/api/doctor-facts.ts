@@ -1,4 +1,4 @@
-import { boolean, type Immutable, type Infer, integer, list, nullable, object, string } from '../schema/index.ts';
+import { boolean, type Immutable, type Infer, integer, list, nullable, object, oneOf, optional, string } from '../schema/index.ts';
 
 /** The most findings that one check lists, and so the most items that servers send for it. */
 export const MAX_FINDINGS = 100;
@@ -37,6 +37,42 @@ const diskUsage = object({ freeBytes: integer(0), totalBytes: integer(0), freeIn
 /** The space that a process without privileges can use. File systems without a fixed number of inodes have 0 of them. */
 export type DiskUsage = Immutable<Infer<typeof diskUsage>>;
 
+const DISK_FAULTS: ReadonlyMap<string, string> = new Map([
+  ['ENOSPC', 'its disk is full'],
+  ['EDQUOT', 'its disk quota is used up'],
+  ['EFBIG', 'a file has reached its size limit'],
+  ['EIO', 'its disk fails'],
+  ['EROFS', 'its file system is read-only'],
+  ['EMFILE', 'it has no free file descriptor'],
+  ['ENFILE', 'its machine has no free file descriptor'],
+]);
+
+/** Explains why a server cannot write, from the code of the system's error. It names no path, so callers without a token may see it. */
+export function describeDiskFault(code: string): string {
+  return `${DISK_FAULTS.get(code) ?? 'an error has stopped it'} (${code})`;
+}
+
+const memoryUsage = object({
+  /** `heap` is the limit of V8's heap, and `process` that of the control group or the machine. */
+  kind: oneOf('heap', 'process'),
+  usedBytes: integer(0),
+  limitBytes: integer(0),
+  /** At `short` a server warns, and at `full` it refuses writes that add data. */
+  level: oneOf('enough', 'short', 'full'),
+});
+/** The use of the memory limit to which a server is nearest. */
+export type MemoryUsage = Immutable<Infer<typeof memoryUsage>>;
+
+const serverVitals = object({
+  /** The codes of the errors that keep the server from writing its log, and that have failed its last snapshot; empty without one. */
+  logFault: string(),
+  snapshotFault: string(),
+  /** The time that three of four recent writes of the log have taken at least, or that the current one has taken so far if that is longer. */
+  logWriteMs: integer(0),
+  memory: nullable(memoryUsage),
+});
+export type ServerVitals = Immutable<Infer<typeof serverVitals>>;
+
 /**
  * What an agent tells every member of its gossip pool about itself. Gossip knows no tokens, so this has no names of services, no paths and no
  * texts of errors. It must fit into one datagram, and a field that a later version adds has to be optional.
@@ -58,6 +94,7 @@ export const agentVitals = object({
   absentProxies: integer(0),
   /** 0 on a client agent, and on a server without a schedule. */
   snapshotIntervalMs: integer(0),
+  server: optional(serverVitals),
 });
 export type AgentVitals = Immutable<Infer<typeof agentVitals>>;
 

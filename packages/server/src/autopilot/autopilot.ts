@@ -48,6 +48,10 @@ export interface Autopilot extends LeaderTask {
   close(): void;
   /** The current health of all servers. */
   state(): AutopilotState;
+  /** All servers as of the last round of probes. */
+  servers(): readonly TrackedServer[];
+  /** Calls the listener when the log of a server has failed, or works again. Returns a function that unsubscribes. */
+  onLogFault(listener: () => void): () => void;
   /** Records that an operator has removed a server, so that it is not added again at once. */
   noteRemoved(id: string): void;
 }
@@ -62,6 +66,9 @@ class RaftAutopilot implements Autopilot {
   readonly #probes: Probes;
   readonly #firstConfig: RetriedTask;
   readonly #removedAtMs = new Map<string, number>();
+  readonly #faultListeners = new Set<() => void>();
+  /** The faults of the servers' logs after the last round, as a text to compare. */
+  #faults = '';
   #tracked: readonly TrackedServer[] = [];
   #watchingSinceMs: number | undefined;
   #isWatching = false;
@@ -121,6 +128,15 @@ class RaftAutopilot implements Autopilot {
     return toState(this.#assess().tracked);
   }
 
+  servers(): readonly TrackedServer[] {
+    return this.#tracked;
+  }
+
+  onLogFault(listener: () => void): () => void {
+    this.#faultListeners.add(listener);
+    return () => void this.#faultListeners.delete(listener);
+  }
+
   noteRemoved(id: string): void {
     this.#removedAtMs.set(id, this.#deps.clock.monotonic());
   }
@@ -145,6 +161,10 @@ class RaftAutopilot implements Autopilot {
     this.#deps.metrics.setGauge('autopilot.failure_tolerance', state.FailureTolerance);
     // A stable server gets its vote at once, because until then the cluster tolerates one failure less.
     if (this.#isLeading && decideChanges(assessment).some(({ kind }) => kind === 'promote')) void this.#reconcile();
+    const faults = assessment.tracked.flatMap(({ id, stats }) => (stats?.logFault === undefined ? [] : [id, stats.logFault])).join();
+    if (faults === this.#faults) return;
+    this.#faults = faults;
+    for (const listener of this.#faultListeners) listener();
   }
 
   async #reconcile(): Promise<void> {

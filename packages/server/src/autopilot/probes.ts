@@ -117,7 +117,7 @@ function deadline(clock: Clock, signal: AbortSignal): { readonly expired: AbortS
 /** Checks the status that another server has sent. @throws LictorError `invalid-argument` */
 export function parseRaftStats(value: unknown): RaftStats {
   const fields = isObject(value) ? value : {};
-  const { id, state, lastContactMs } = fields;
+  const { id, state, lastContactMs, logFault, freeDiskBytes, isOutOfMemory } = fields;
   if (typeof id !== 'string') throw unreadable('id');
   if (!isState(state)) throw unreadable('state');
   const count = (name: string): number => {
@@ -138,6 +138,9 @@ export function parseRaftStats(value: unknown): RaftStats {
     // msgpack turns undefined into null.
     lastContactMs: lastContactMs === null || lastContactMs === undefined ? undefined : contact(lastContactMs),
     numPeers: count('numPeers'),
+    ...(typeof logFault === 'string' && { logFault }),
+    ...(typeof freeDiskBytes === 'number' && { freeDiskBytes }),
+    ...(isOutOfMemory === true && { isOutOfMemory }),
   };
 }
 

@@ -63,7 +63,7 @@ function freshSample(sample: ServerSample | undefined, nowMs: number): ServerSam
  * the default `raft_multiplier` of 5, heartbeats are further apart than the default threshold.
  */
 function meetsThresholds(sample: ServerSample | undefined, { config, heartbeatMs }: Observation): boolean {
-  if (sample?.leaderEnd === undefined) return false;
+  if (sample?.leaderEnd === undefined || sample.stats.logFault !== undefined) return false;
   const { stats, leaderEnd } = sample;
   const thresholdMs = Math.max(config.LastContactThreshold, 2 * heartbeatMs);
   const hasContact = stats.lastContactMs !== undefined && stats.lastContactMs <= thresholdMs;

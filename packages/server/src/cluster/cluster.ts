@@ -82,6 +82,12 @@ export class Cluster {
     return this.#network?.createTransport(clusterId) ?? noTransport;
   }
 
+  /** The addresses of the other living servers. */
+  otherAddresses(): readonly string[] {
+    const others = this.directory.members().filter(({ id, status }) => status === 'alive' && id !== this.#config.nodeId);
+    return others.map(({ rpcAddress }) => rpcAddress);
+  }
+
   /** The node name of a server; its id when the name is not known. */
   nameOf(id: string): string {
     const { nodeId, nodeName } = this.#config;
@@ -167,6 +173,9 @@ function clusterLog(log: RaftConsensus): Omit<ClusterLog, 'requiredFeatureLevel'
   return {
     isPeer: (id) => log.configuration().Servers.some((server) => server.ID === id),
     hasHeldLog: (id) => logHolders.has(id),
-    noteLogHolder: (id, holdsLog) => logHolders.set(id, holdsLog),
+    noteLogHolder: (id, holdsLog) => {
+      // A server that could not open its log does not know the members.
+      if (log.logFault === undefined) logHolders.set(id, holdsLog);
+    },
   };
 }

@@ -47,7 +47,7 @@ export class ServerDiscovery implements ServerDirectory {
   #timer: Timer | undefined;
   #isRunning = false;
   #unsubscribe = (): void => undefined;
-  /** The reason that was given to `stopHeartbeats`; undefined while this server exchanges heartbeats. */
+  /** The reason that was given to `refuseHeartbeats`; undefined while this server exchanges heartbeats. */
   #stopReason: string | undefined;
 
   constructor(self: MemberRecord, deps: DiscoveryDeps, intervalMs = HEARTBEAT_INTERVAL_MS) {
@@ -86,19 +86,19 @@ export class ServerDiscovery implements ServerDirectory {
 
   /** Takes another server's heartbeat and answers with this one's. @throws LictorError `rejected` */
   answer(heartbeat: ServerHeartbeat): ServerHeartbeat {
-    this.#requireTakingPart();
+    if (this.#stopReason !== undefined) throw new LictorError('rejected', this.#stopReason);
     if (!this.#isSelf(heartbeat)) this.#receive(heartbeat);
     return this.#table.heartbeat();
   }
 
-  /** Sends no further heartbeats and refuses those of others with `reason`, so that they see this server as failed. */
-  stopHeartbeats(reason: string): void {
-    this.stop();
+  /** Sends no heartbeats and refuses those of others with `reason`, so that they see this server as failed. Undefined ends that. */
+  refuseHeartbeats(reason: string | undefined): void {
     this.#stopReason = reason;
   }
 
   /** Exchanges heartbeats with every server at once; resolves when all have answered or failed to. */
   async exchangeHeartbeats(): Promise<void> {
+    if (this.#stopReason !== undefined) return;
     const addresses = new Set([...this.#table.addresses(), ...this.#deps.candidates.addresses()]);
     addresses.delete(this.#table.self.rpcAddress);
     await Promise.all([...addresses].map((address) => this.#tryExchange(address)));
@@ -161,15 +161,10 @@ export class ServerDiscovery implements ServerDirectory {
   }
 
   async #exchange(address: string): Promise<void> {
-    this.#requireTakingPart();
     const answer = await this.#deps.transport.exchange(address, this.#table.heartbeat());
     if (this.#isSelf(answer)) throw new LictorError('conflict', 'this is the server itself');
     if (answer.from.clusterId !== '') this.#accepting.add(answer.from.clusterId);
     this.#receive(answer);
-  }
-
-  #requireTakingPart(): void {
-    if (this.#stopReason !== undefined) throw new LictorError('rejected', this.#stopReason);
   }
 
   #isSelf({ from }: ServerHeartbeat): boolean {

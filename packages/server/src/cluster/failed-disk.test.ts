@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createServerConfig } from '../config.ts';
 import type { NetworkConfig } from './config.ts';
-import { createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
+import { advanceUntil, createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
 import { ServerDiscovery } from './discovery.ts';
 import type { ServerHeartbeat } from './member-table.ts';
@@ -94,20 +94,18 @@ describe('a server whose disk fails during bootstrap', () => {
     ['the log', { write: { error: noSpace(), isWritten: false } }],
     ['the log, after it was written', { write: { error: noSpace(), isWritten: true } }],
     ['the file that names the cluster', { file: noSpace() }],
-  ])('logs it once, refuses heartbeats, and bootstraps after a restart: failure of %s', async (_what, faults) => {
+  ])('logs it once, refuses heartbeats, and bootstraps by itself when there is room: failure of %s', async (_what, faults) => {
     const failed = await start(faults);
     await bootstrapUntil(failed, () => failures(failed) > 0);
-    delete faults.write;
-    delete faults.file;
-    await failed.clock.advance(60_000);
     for (let turn = 0; turn < 100; turn++) await nextTurn();
-    expect(failures(failed)).toBe(1);
     expect(failed.consensus.leaderId).toBe('');
     expect(failed.consensus.stats().term).toBe(0);
-    expect(() => discovery.answer(heartbeatOfOther())).toThrow('the log of this server has failed: it takes no part until it is restarted');
-    await stop();
-    const again = await start({});
-    await bootstrapUntil(again, () => again.consensus.isLeader);
+    expect(() => discovery.answer(heartbeatOfOther())).toThrow('cannot write its Raft log: its disk is full (ENOSPC)');
+    delete faults.write;
+    delete faults.file;
+    await advanceUntil(failed, () => failed.consensus.isLeader);
+    expect(failures(failed)).toBe(1);
+    await failed.clock.advance(500);
     expect(() => discovery.answer(heartbeatOfOther())).not.toThrow();
   });
 });

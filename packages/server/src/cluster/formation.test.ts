@@ -17,7 +17,7 @@ interface TestServer {
   readonly id: string;
   readonly discovery: ServerDiscovery;
   readonly formation: ClusterFormation;
-  readonly log: { clusterId: string; hasFailed: boolean };
+  readonly log: { clusterId: string; logFault: string | undefined };
   readonly logger: MemoryLogger;
 }
 
@@ -58,12 +58,12 @@ class TestNetwork {
     };
     const fails = async (): Promise<void> => {
       this.failingDisks.set(id, (this.failingDisks.get(id) ?? 0) + 1);
-      log.hasFailed = true;
+      log.logFault = 'ENOSPC';
       throw new LictorError('internal', 'EIO');
     };
-    const log: UninitializedLog & { clusterId: string; hasFailed: boolean } = {
+    const log: UninitializedLog & { clusterId: string; logFault: string | undefined } = {
       clusterId: self.clusterId,
-      hasFailed: false,
+      logFault: undefined,
       bootstrap: (clusterId, servers) => {
         if (this.failingDisks.has(id)) return fails();
         log.clusterId = clusterId;
@@ -258,7 +258,7 @@ describe('servers that know each other', () => {
     expect(network.failingDisks.get('a')).toBe(1);
     expect(b?.discovery.members().map(({ id, status }) => `${id} ${status}`)).toEqual(['a failed', 'b alive', 'c alive']);
     expect(network.bootstraps).toEqual([{ by: 'b', clusterId: expect.any(String) as string, servers: ['b', 'c'] }]);
-    expect(b === undefined ? '' : refusalsOf(b).join()).toContain('the log of this server has failed');
+    expect(b === undefined ? '' : refusalsOf(b).join()).toContain('cannot write its Raft log: its disk is full');
     network.stop();
   });
 

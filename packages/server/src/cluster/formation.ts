@@ -1,4 +1,5 @@
 import { type Clock, LictorError, type Logger, type Random, randomUuid, type Timer } from '@lictor/protocol';
+import { logFailed } from '../consensus/errors.ts';
 import type { ServerMember } from './directory.ts';
 import { HEARTBEAT_INTERVAL_MS, type ServerDiscovery } from './discovery.ts';
 
@@ -6,8 +7,8 @@ import { HEARTBEAT_INTERVAL_MS, type ServerDiscovery } from './discovery.ts';
 export interface UninitializedLog {
   /** Empty while the log belongs to no cluster. */
   readonly clusterId: string;
-  /** Whether a disk error has made the log unusable until the server restarts. */
-  readonly hasFailed: boolean;
+  /** The code of the disk's error while the log cannot be used. */
+  readonly logFault: string | undefined;
   bootstrap(clusterId: string, servers: readonly { readonly id: string; readonly address: string }[]): Promise<void>;
   join(clusterId: string): Promise<void>;
 }
@@ -65,16 +66,14 @@ export class ClusterFormation {
   async #check(): Promise<void> {
     const { log, discovery, logger } = this.#deps;
     try {
-      await this.#step();
+      if (log.logFault === undefined && log.clusterId === '') await this.#step();
     } catch (thrown) {
-      if (!log.hasFailed) logger.error('forming the cluster failed; retrying', { error: LictorError.from(thrown) });
+      if (log.logFault === undefined) logger.error('forming the cluster failed; retrying', { error: LictorError.from(thrown) });
     }
     if (!this.#isRunning) return;
-    if (log.hasFailed) {
-      // The other servers must not wait for this one when they bootstrap.
-      discovery.stopHeartbeats('the log of this server has failed: it takes no part until it is restarted');
-      return;
-    }
+    discovery.setCluster(log.clusterId);
+    // The other servers must not wait for one with a failed log when they bootstrap.
+    discovery.refuseHeartbeats(log.clusterId === '' && log.logFault !== undefined ? logFailed(log.logFault).message : undefined);
     if (log.clusterId === '') this.#schedule(this.#checkIntervalMs);
     else await discovery.announceCluster(log.clusterId);
   }

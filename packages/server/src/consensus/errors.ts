@@ -1,4 +1,5 @@
 import { LictorError } from '@lictor/protocol';
+import { describeDiskFault } from '@lictor/protocol/internal';
 import { RaftError, type RaftErrorCode } from '@lictor/raft';
 
 const CODES: Readonly<Record<RaftErrorCode, ConstructorParameters<typeof LictorError>[0]>> = {
@@ -36,4 +37,13 @@ export function fromRaft(thrown: unknown): LictorError {
 /** The error with Consul's message, which clients match on. `cause` is the underlying error of Raft. */
 export function noLeader(cause?: Error): LictorError {
   return new LictorError('no-leader', 'No cluster leader', cause === undefined ? undefined : { cause });
+}
+
+/** The error of a server whose log has failed, or which has not caught up since. Callers take it as a reason to ask another server. */
+export function logFailed(fault: string | undefined): LictorError {
+  const message =
+    fault === undefined
+      ? 'the server has not caught up since its Raft log failed'
+      : `the server cannot write its Raft log: ${describeDiskFault(fault)}`;
+  return new LictorError('unavailable', message);
 }

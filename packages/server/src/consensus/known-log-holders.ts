@@ -21,11 +21,11 @@ export class KnownLogHolders {
     this.#logger = logger;
   }
 
-  /** Reads the set that was saved for this cluster. */
+  /** Reads the set that was saved for this cluster. A later call saves it instead, because a failed disk may have missed changes. */
   async load(clusterId: string): Promise<void> {
+    if (this.#clusterId === clusterId) return this.#save();
+    const text = this.#files === null ? undefined : await readSmallFile(this.#files, FILE);
     this.#clusterId = clusterId;
-    if (this.#files === null) return;
-    const text = await readSmallFile(this.#files, FILE);
     for (const id of text === undefined ? [] : this.#parse(text)) this.#ids.add(id);
   }
 

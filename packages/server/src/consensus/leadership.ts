@@ -26,10 +26,6 @@ export class Leadership {
     return this.#status;
   }
 
-  get isClosed(): boolean {
-    return this.#isClosed;
-  }
-
   onLeadershipChange(listener: (isLeader: boolean) => void): () => void {
     this.#leadershipListeners.add(listener);
     return () => void this.#leadershipListeners.delete(listener);

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { kvTable } from '../state/tables/kv.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
 
 let dataDir: string;
@@ -20,9 +21,8 @@ function put(key: string): Promise<unknown> | undefined {
   return server?.port.call('KVS.Apply', { operation: 'set', entry });
 }
 
-async function storedKeys(): Promise<readonly string[] | undefined> {
-  const reply = await server?.port.call('KVS.ListKeys', { prefix: '', separator: '' }, { query: { consistency: 'stale' } });
-  return reply?.value ?? undefined;
+function storedKeys(): readonly string[] {
+  return Array.from(server?.store.plainReader().scan(kvTable) ?? [], ({ Key }) => Key);
 }
 
 function failures(): readonly string[] {
@@ -43,7 +43,9 @@ describe('a server whose log has a command of a newer version', () => {
         ),
       ]);
       expect([server.consensus.isLeader, server.consensus.leaderId]).toEqual([false, '']);
-      expect(await storedKeys()).toEqual(['before']);
+      expect(storedKeys()).toEqual(['before']);
+      const read = server.direct.call('KVS.Get', { key: 'before' }, { query: { consistency: 'stale' } });
+      await expect(read).rejects.toMatchObject({ code: 'unavailable' });
       await server.stop();
       server = await createTestServer({ dataDir, connectEnabled: false });
     }

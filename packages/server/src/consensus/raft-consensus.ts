@@ -15,7 +15,6 @@ import {
   DEFAULT_NODE_LIMITS,
   EMPTY_MEMBERSHIP,
   type NodeOptions,
-  type NodeStatus,
   RaftError,
   type RaftErrorCode,
   RaftNode,
@@ -27,9 +26,11 @@ import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';
 import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
-import type { Applied, Consensus } from './types.ts';
+import type { Applied, Consensus, ResourceGuard } from './types.ts';
+import { diskFaultOf } from './disk-fault.ts';
 import { fromRaft, noLeader, translateErrors } from './errors.ts';
-import { RaftDirectory } from './raft-directory.ts';
+import { FATAL, LogRecovery } from './log-recovery.ts';
+import { IDENTITY_FILE, RaftDirectory } from './raft-directory.ts';
 import { Leadership } from './leadership.ts';
 import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
 import { KnownLogHolders } from './known-log-holders.ts';
@@ -38,6 +39,7 @@ import { LastSeen } from './recovery/last-seen.ts';
 import { restoreThroughLog } from './restore.ts';
 import { configurationOf, statsOf } from './status.ts';
 import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
+import { StorageWatch } from './storage-watch.ts';
 
 /** The settings that decide when a snapshot is taken and how much of the log is kept. */
 export interface SnapshotLimits {
@@ -78,6 +80,8 @@ export interface RaftConsensusDeps {
   readonly createTransport: (clusterId: string) => Transport;
   /** The node name of a server; its id when the name is not known. */
   readonly nameOf: (id: string) => string;
+  /** Limits the growth of the state, and reports what is left of disk and memory. Default: there is no limit. */
+  readonly resources?: ResourceGuard;
 }
 
 export interface Voter {
@@ -103,6 +107,7 @@ const RETRYABLE: ReadonlySet<RaftErrorCode> = new Set(['membership-pending', 'qu
 export class RaftConsensus implements Consensus {
   /** The members that are known to have held the log. */
   readonly logHolders: KnownLogHolders;
+  readonly disk: StorageWatch;
   readonly #config: RaftConsensusConfig;
   readonly #deps: RaftConsensusDeps;
   readonly #fsm: Fsm;
@@ -111,10 +116,16 @@ export class RaftConsensus implements Consensus {
   readonly #lastSeen: LastSeen | undefined;
   readonly #nodeOptions: NodeOptions;
   readonly #leadership = new Leadership(() => this.#barrier());
+  readonly #recovery: LogRecovery;
+  /** A failure of the log replaces the node, and keeps the transport. */
   #node: RaftNode | undefined;
-  #hasStarted = false;
+  #transport: Transport | undefined;
+  /** The last node that has read its log. Other servers and autopilot ask for its status at any time. */
+  #started: RaftNode | undefined;
   #clusterId = '';
-  #hasFailed = false;
+  #isOutdated = false;
+  /** Whether this server was the leader and only voter when its log failed, so that no other state can be newer. */
+  #wasAlone = false;
   /**
    * The write that marks the log as unreadable for the first release. It never rejects, and is undefined until the cluster uses a newer
    * feature.
@@ -132,6 +143,14 @@ export class RaftConsensus implements Consensus {
     fsm.store.onCommit(() => this.#protectLog());
     this.#lastSeen = deps.storage.dataDir && new LastSeen(config.rejoinAgeMaxMs, { ...deps, files: deps.storage.dataDir });
     this.logHolders = new KnownLogHolders(deps.storage.files, deps.logger);
+    this.disk = new StorageWatch(deps.storage, deps.clock, (error) => this.#recovery.fail(error));
+    this.#recovery = new LogRecovery({
+      ...deps,
+      files: deps.storage.files,
+      close: () => this.#close(),
+      open: () => this.#reopen(),
+      changed: () => this.#faultChanged(),
+    });
   }
 
   /** The cluster that this server belongs to; empty while it belongs to none. */
@@ -139,10 +158,16 @@ export class RaftConsensus implements Consensus {
     return this.#clusterId;
   }
 
-  /** Opens the log. The only server of a cluster leads when it resolves; other servers find their leader later. */
+  /**
+   * Opens the log. The only server of a cluster leads when it resolves; other servers find their leader later. A member of a cluster also
+   * starts on a full or failing disk, and opens its log later.
+   */
   async start(): Promise<void> {
     await this.#lastSeen?.check();
-    await this.#open();
+    await this.#open().catch((thrown: unknown) => {
+      if (this.#clusterId === '' || diskFaultOf(thrown) === undefined) throw thrown;
+      this.#recovery.fail(LictorError.from(thrown));
+    });
     this.#lastSeen?.start();
   }
 
@@ -165,9 +190,36 @@ export class RaftConsensus implements Consensus {
     }
   }
 
+  async #reopen(): Promise<void> {
+    if (this.#clusterId === '') return await this.#open();
+    // Somebody may have made room by emptying the data directory. Without its votes and entries this server must not go on as the same member.
+    if (this.#directory !== undefined && (await this.#directory.identity())?.clusterId !== this.#clusterId) {
+      throw new LictorError('internal', `raft/${IDENTITY_FILE} was removed or replaced while the server ran`);
+    }
+    await this.#run(this.#clusterId);
+    await this.#protected;
+    this.#protected = undefined;
+    this.#protectLog();
+  }
+
+  async #close(): Promise<void> {
+    // The node may not have started, and then it does not close the log.
+    await this.#node?.stop();
+    await this.#deps.storage.log.close();
+  }
+
+  #faultChanged(): void {
+    const { fault } = this.#recovery;
+    if (fault === undefined) return;
+    const membership = this.#started?.status().membership ?? EMPTY_MEMBERSHIP;
+    this.#wasAlone = fault !== FATAL && (this.isLeader || this.#wasAlone) && isSoleVoter(membership, this.#config.nodeId);
+    this.#isOutdated = !this.#wasAlone;
+    this.#leadership.lost();
+  }
+
   /**
    * Makes a cluster of these servers. The others have to `join` it.
-   * @throws LictorError `rejected` when this server belongs to a cluster; after any other error the log cannot be used
+   * @throws LictorError `rejected` when this server belongs to a cluster; after any other error the log has failed
    */
   async bootstrap(clusterId: string, servers: readonly Voter[]): Promise<void> {
     this.#requireNoCluster();
@@ -180,21 +232,32 @@ export class RaftConsensus implements Consensus {
     await this.#markFailure(this.#adopt(clusterId));
   }
 
-  /** Whether a disk write has failed. This server then takes no part in Raft until it restarts. */
-  get hasFailed(): boolean {
-    return this.#hasFailed;
+  get logFault(): string | undefined {
+    return this.#recovery.fault;
+  }
+
+  get isOutdated(): boolean {
+    if (!this.#isOutdated || this.logFault !== undefined) return this.#isOutdated;
+    const isFollowing = this.#leadership.status?.role === 'follower' && this.leaderId !== '' && !this.isCatchingUp;
+    return (this.#isOutdated = !this.isLeader && !isFollowing);
+  }
+
+  /** Resolves with the reason when this server has stopped taking part for good, so that its process has to end. */
+  get failed(): Promise<LictorError> {
+    return this.#recovery.failed;
   }
 
   async stop(): Promise<void> {
     this.#leadership.close();
+    await this.#recovery.stop();
     await this.logHolders.flushed();
     await this.#protected;
-    if (this.#node === undefined) await this.#deps.storage.log.close();
-    else await this.#node.stop();
+    await this.#close();
     await this.#lastSeen?.stop();
   }
 
   async propose<Result>(command: Command): Promise<Applied<Result>> {
+    this.#deps.resources?.admit(command);
     const proposed = this.#running().propose(encodeCommand(command));
     let applied: AppliedCommand;
     try {
@@ -233,7 +296,7 @@ export class RaftConsensus implements Consensus {
 
   get lastContactMs(): number {
     if (this.#leadership.isLeader) return 0;
-    return (this.#hasStarted ? this.#node?.lastContactMs : undefined) ?? NEVER_MS;
+    return this.#started?.lastContactMs ?? NEVER_MS;
   }
 
   get isCatchingUp(): boolean {
@@ -249,11 +312,13 @@ export class RaftConsensus implements Consensus {
   }
 
   configuration(): RaftConfiguration {
-    return configurationOf(this.#nodeStatus(), this.#deps.nameOf);
+    return configurationOf(this.#started?.status(), this.#deps.nameOf);
   }
 
   stats(): RaftStats {
-    return statsOf(this.#config.nodeId, this.#nodeStatus());
+    const { logFault } = this;
+    const stats = statsOf(this.#config.nodeId, this.#started?.status());
+    return { ...stats, ...this.#deps.resources?.stats(), ...(logFault !== undefined && { logFault }) };
   }
 
   onLeadershipChange(listener: (isLeader: boolean) => void): () => void {
@@ -313,18 +378,10 @@ export class RaftConsensus implements Consensus {
       await change;
     } catch (thrown) {
       const error = fromRaft(thrown);
-      // How much was written is unknown until the next start reads the files.
-      this.#fail(error);
+      // How much was written is unknown until the files are read again.
+      this.#recovery.fail(error);
       throw error;
     }
-  }
-
-  #fail(error: Error): void {
-    // Errors after `stop` are expected.
-    if (this.#hasFailed || this.#leadership.isClosed) return;
-    this.#deps.logger.error('the log has failed; this server takes no part until it is restarted', { error });
-    this.#hasFailed = true;
-    this.#leadership.lost();
   }
 
   /** Keeps the first release from opening the log once the cluster uses features that it does not know. */
@@ -340,31 +397,36 @@ export class RaftConsensus implements Consensus {
     Object.assign(this.#nodeOptions, toNodeLimits(limits));
   }
 
+  /** Fits the entries that Raft keeps in memory to the memory of the process. The defaults hold from 2 GiB on. */
+  fitLogTo(memoryBytes: number): void {
+    const snapshotBytes = Math.min(DEFAULT_NODE_LIMITS.snapshotBytes, memoryBytes / 8);
+    Object.assign(this.#nodeOptions, { snapshotBytes, trailingBytes: snapshotBytes / 4 });
+  }
+
+  /** Takes a snapshot, so that Raft releases the entries before it. @throws when that cannot be written */
+  async compact(): Promise<void> {
+    await this.#running().snapshot();
+  }
+
   async #run(clusterId: string): Promise<void> {
-    const { storage, createTransport } = this.#deps;
     this.#clusterId = clusterId;
     await this.logHolders.load(clusterId);
     const node = new RaftNode(this.#nodeOptions, {
       ...this.#deps,
-      log: storage.log,
-      snapshots: storage.snapshots,
-      transport: createTransport(clusterId),
+      log: this.disk.log,
+      snapshots: this.disk.snapshots,
+      transport: (this.#transport ??= this.#deps.createTransport(clusterId)),
       machine: this.#machine,
-      onFailure: (error) => this.#fail(error),
+      onFailure: (error) => this.#recovery.fail(error),
     });
     this.#node = node;
     node.onStatus((status) => this.#leadership.follow(status));
-    await node.start();
-    this.#hasStarted = true;
+    await node.start(this.#started?.status().applied);
+    this.#started = node;
     const status = node.status();
     this.#leadership.follow(status);
     // A sole voter leads as soon as its vote is on disk, so `start` can wait for that.
-    if (isSoleVoter(status.membership, this.#config.nodeId)) await this.#leadership.untilLeading(() => this.#hasFailed);
-  }
-
-  /** Returns Raft's status, or undefined while the log is still being read. Other servers and autopilot may ask that early. */
-  #nodeStatus(): NodeStatus | undefined {
-    return this.#hasStarted ? this.#node?.status() : undefined;
+    if (isSoleVoter(status.membership, this.#config.nodeId)) await this.#leadership.untilLeading(() => this.logFault !== undefined);
   }
 
   #running(): RaftNode {

@@ -9,6 +9,13 @@ export interface Applied<Result> {
   readonly result: Result;
 }
 
+/** What the log needs to know of the memory and the disks of the servers. */
+export interface ResourceGuard {
+  /** @throws LictorError when there is no room for what the command adds to the state */
+  admit(command: Command): void;
+  stats(): Pick<RaftStats, 'freeDiskBytes' | 'isOutOfMemory'>;
+}
+
 /**
  * The replicated log as the server sees it.
  *
@@ -39,6 +46,10 @@ export interface Consensus {
   readonly lastContactMs: number;
   /** Whether this server is a follower whose state is far behind the leader's, and not only by a batch. */
   readonly isCatchingUp?: boolean;
+  /** The code of the system's error, such as `ENOSPC`, while this server cannot write its log and takes no part in Raft. */
+  readonly logFault?: string | undefined;
+  /** Whether this server's state must answer no call, because its log has failed and it has not caught up with a leader since. */
+  readonly isOutdated?: boolean;
   readonly appliedIndex: number;
   /** The current Raft term. */
   readonly term: number;

@@ -24,7 +24,7 @@ import {
 import type { Consensus } from '../consensus/types.ts';
 import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
-import { noLeader } from '../consensus/errors.ts';
+import { logFailed, noLeader } from '../consensus/errors.ts';
 import { isRecentEnough } from '../consensus/staleness.ts';
 
 /** Calls to another server. */
@@ -50,6 +50,8 @@ export interface ForwarderDeps {
   readonly local: ServerRpc;
   readonly remote: RemoteCalls;
   readonly datacenters: Pick<DatacenterCalls, 'call'>;
+  /** The addresses of the other living servers, for the time in which a failed log keeps this one from knowing the leader. */
+  readonly otherAddresses?: () => readonly string[];
 }
 
 /** Mean pause between two attempts. A change of the leader ends it early. */
@@ -58,12 +60,14 @@ const NO_OPTIONS: CallOptions = {};
 
 /**
  * Routes the calls of agents: to this server when it may answer, otherwise to the leader or to another datacenter. During an election a
- * call waits for the next leader for up to `rpc_hold_timeout`.
+ * call waits for the next leader for up to `rpc_hold_timeout`. A server whose log has failed passes its calls on, as a client agent does.
  */
 export class Forwarder implements ServerRpc {
   readonly #config: ForwarderConfig;
   readonly #deps: ForwarderDeps;
   readonly #catchUp: CatchUpReads;
+  /** The last server that has answered as the leader in `#askOthers`. */
+  #likelyLeader = '';
 
   constructor(config: ForwarderConfig, deps: ForwarderDeps) {
     this.#config = config;
@@ -77,6 +81,9 @@ export class Forwarder implements ServerRpc {
     const rules = rulesOf(method);
     const isForeign = options.datacenter !== undefined && options.datacenter !== '' && options.datacenter !== this.#config.datacenter;
     if (rules !== undefined && isForeign) return this.#forwardToDatacenter(options.datacenter ?? '', method, request, options);
+    if (rules !== undefined && consensus.isOutdated === true && options.query?.consistency === 'stale' && rules.runsOn !== 'leader') {
+      return this.#readElsewhere(method, request, options);
+    }
     if (rules === undefined || rules.runsOn === 'any-server') return local.call(method, request, options);
     if (rules.runsOn === 'consistent-read' && this.#isFreshEnough(options)) {
       return this.#catchUp.shouldForward ? this.#readWhileBehind(method, request, options) : this.#readStale(method, request, options);
@@ -85,15 +92,30 @@ export class Forwarder implements ServerRpc {
     // Leadership can be lost while the call is carried out.
     return local
       .call(method, request, options)
-      .catch((thrown: unknown) => (isNoLeader(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error)));
+      .catch((thrown: unknown) =>
+        isNoLeader(thrown) || this.#wasInterrupted(thrown)
+          ? this.#forwardToLeader(method, request, options)
+          : Promise.reject(thrown as Error),
+      );
   }
 
   #readStale<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
-    return this.#deps.local
-      .call(method, request, options)
-      .catch((thrown: unknown) =>
-        this.#mayBeOutdated(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error),
-      );
+    return this.#deps.local.call(method, request, options).catch((thrown: unknown) => {
+      if (this.#wasInterrupted(thrown)) return this.#readElsewhere(method, request, options);
+      return this.#mayBeOutdated(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error);
+    });
+  }
+
+  /** Has another server answer a stale read, which needs no leader. */
+  #readElsewhere<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    return this.#forward(method, request, options).catch((thrown: unknown) =>
+      isTokenNotFound(thrown) ? this.#forwardToLeader(method, request, options) : Promise.reject(thrown as Error),
+    );
+  }
+
+  /** Whether the log has failed while the call waited on this server. */
+  #wasInterrupted(thrown: unknown): boolean {
+    return this.#deps.consensus.isOutdated === true && LictorError.from(thrown).code === 'unavailable';
   }
 
   #readWhileBehind<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
@@ -130,14 +152,17 @@ export class Forwarder implements ServerRpc {
     return consensus.leaderAddress !== '' || isTokenNotFound(thrown);
   }
 
-  async #forwardToLeader<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+  #forwardToLeader<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    return this.#forward(method, request, withoutStale(options));
+  }
+
+  async #forward<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
     const { clock, random, consensus, metrics, logger } = this.#deps;
     const budget = new RetryBudget(clock, this.#config, options.query);
-    const leaderOptions = withoutStale(options);
     let refusals = 0;
     for (;;) {
       let failure: LictorError | undefined;
-      const attempt = budget.attempt(leaderOptions);
+      const attempt = budget.attempt(options);
       try {
         if (consensus.isLeader) return await this.#deps.local.call(method, request, attempt);
         const { leaderAddress: address, leaderId } = consensus;
@@ -146,6 +171,7 @@ export class Forwarder implements ServerRpc {
           metrics.incrCounter('rpc.forward');
           return (await this.#deps.remote.call(address, method, request, attempt)) as RpcReply<M>;
         }
+        if (consensus.logFault !== undefined || consensus.isOutdated === true) return await this.#askOthers(method, request, attempt);
       } catch (thrown) {
         failure = LictorError.from(thrown);
         if (!mayRepeat(failure, METHODS[method].isRepeatable)) throw failure;
@@ -160,6 +186,25 @@ export class Forwarder implements ServerRpc {
       const meanMs = isRetryLater(failure) ? pauseAfterRefusalsMs(++refusals, this.#config.holdMs) : RETRY_MS;
       await pauseBeforeRetry(clock, random, { atMostMs: remainingMs, meanMs, onChange, signal: options.signal });
     }
+  }
+
+  /** Asks each other server once. Followers refuse what only the leader may answer, and do nothing for it. */
+  async #askOthers<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    const { consensus, metrics, remote, otherAddresses } = this.#deps;
+    const rank = (address: string): number => (address === this.#likelyLeader ? 0 : 1);
+    for (const address of otherAddresses?.().toSorted((left, right) => rank(left) - rank(right)) ?? []) {
+      try {
+        metrics.incrCounter('rpc.forward');
+        const reply = (await remote.call(address, method, request, options)) as RpcReply<M>;
+        if (options.query?.consistency !== 'stale') this.#likelyLeader = address;
+        return reply;
+      } catch (thrown) {
+        const failure = LictorError.from(thrown);
+        // After a lost connection the caller's loop goes on, because it knows how long the query may still block.
+        if (!mayRepeat(failure, false) || isRetryLater(failure)) throw failure;
+      }
+    }
+    throw logFailed(consensus.logFault);
   }
 }
 

@@ -173,7 +173,7 @@ export function createLeader(
     sessionTimers,
     new TombstoneGc(tombstones, { ...deps, logger }),
     coordinates,
-    new MemberReconciler(config.nodeId, { ...taskDeps, pool }),
+    new MemberReconciler(config.nodeId, { ...taskDeps, pool, autopilot }),
     new RetriedTask('bootstrapping config entries', () => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps), taskDeps),
     ...(configReplication === undefined ? [] : [configReplication.loop]),
     new GatewayController({ ...taskDeps, store }),
@@ -203,7 +203,7 @@ async function fetchStats(
 ): Promise<RpcReply<'Status.RaftStats'>['value']> {
   const { value } = (await remote.call(rpcAddress, 'Status.RaftStats', {}, { signal })) as RpcReply<'Status.RaftStats'>;
   // Another server may listen at this address by now, and its status must not count for the server that was asked.
-  if (value.term === 0 || value.id !== id) {
+  if ((value.term === 0 && value.logFault === undefined) || value.id !== id) {
     throw new LictorError('unavailable', 'another server has this address, or the server has no log');
   }
   return value;

@@ -1,5 +1,5 @@
-import type { Member, Node, NodeService } from '@lictor/protocol';
-import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
+import type { HealthCheck, Member, Node, NodeService } from '@lictor/protocol';
+import { describeDiskFault, hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { sameValue } from '../fsm/catalog/same-content.ts';
@@ -16,16 +16,26 @@ export type Correction =
 
 /**
  * The changes that make the catalog match one member, in order. They keep the node's other fields, such as its metadata, which others write.
+ * @param logFault the code of the error that keeps the member from writing its Raft log
  */
-export function correctionsFor(reader: StateReader, member: Member, pool: MemberPool, selfId: string): readonly Correction[] {
+export function correctionsFor(
+  reader: StateReader,
+  member: Member,
+  pool: MemberPool,
+  selfId: string,
+  logFault?: string,
+): readonly Correction[] {
   const node = reader.get(nodesTable, nodeKey(member.name));
+  if (member.status === 'alive' && logFault !== undefined && node?.ID === member.id) {
+    return markCritical(reader, node, `Server cannot write its Raft log: ${describeDiskFault(logFault)}`);
+  }
   if (member.status === 'alive') return whenAlive(reader, node, member, pool);
   // Another living member has the same name: the catalog's node belongs to that one.
   const isReplaced = (): boolean =>
     pool.members().some(({ id, name, status }) => id !== member.id && status === 'alive' && sameName(name, member.name));
   const isOther = node !== undefined && node.ID !== '' && node.ID !== member.id;
   if (node === undefined || isOther || isReplaced()) return [];
-  if (member.status === 'failed') return hasSerfHealth(reader, node.Node, 'critical') ? [] : [markFailed(node)];
+  if (member.status === 'failed') return markCritical(reader, node);
   // A leader never deregisters itself; its successor does.
   if (member.id === selfId) return [];
   return [{ type: CATALOG_DEREGISTER, body: { node: node.Node, serviceId: '', checkId: '' } }];
@@ -43,8 +53,11 @@ function whenAlive(reader: StateReader, node: Node | undefined, member: Member, 
   const isOfDeadMember =
     node !== undefined && node.ID !== member.id && !pool.members().some(({ id, status }) => id === node.ID && status === 'alive');
   const wasMember = node !== undefined && reader.get(checksTable, checkKey(node.Node, SERF_HEALTH_CHECK_ID)) !== undefined;
-  const mustFail = isOfDeadMember && wasMember && !hasSerfHealth(reader, node.Node, 'critical');
-  return [...(mustFail ? [markFailed(node)] : []), { type: CATALOG_REGISTER, body }, ...(wasServer ? [retired] : [])];
+  return [
+    ...(isOfDeadMember && wasMember ? markCritical(reader, node) : []),
+    { type: CATALOG_REGISTER, body },
+    ...(wasServer ? [retired] : []),
+  ];
 }
 
 /** The registration that the catalog lacks for a living member; undefined when it is complete. */
@@ -58,7 +71,7 @@ function missingRegistration(
   const address = hostOfMember(member);
   const wanted = hasServer(member) ? consulService(member) : undefined;
   const hasService = wanted === undefined || (known?.Port === wanted.Port && sameValue(known.Meta, wanted.Meta));
-  if (node?.Address === address && node.ID === id && hasSerfHealth(reader, node.Node, 'passing') && hasService) return undefined;
+  if (node?.Address === address && node.ID === id && serfHealthOf(reader, node)?.Status === 'passing' && hasService) return undefined;
   const isSame = node !== undefined && (node.ID === id || node.ID === '');
   const kept = isSame ? fieldsOf(node) : { TaggedAddresses: null, Meta: { 'consul-version': versionOf(member) } };
   return {
@@ -75,16 +88,19 @@ function hasServer(member: Member): boolean {
   return isServerMember(member) && portOfMember(member, 'port') > 0;
 }
 
-function markFailed(node: Node): Correction {
-  return { type: CATALOG_REGISTER, body: { node: fieldsOf(node), skipNodeUpdate: true, checks: [serfHealth(node.Node, 'critical')] } };
+function markCritical(reader: StateReader, node: Node, output?: string): readonly Correction[] {
+  const wanted = serfHealth(node.Node, 'critical', output);
+  const known = serfHealthOf(reader, node);
+  if (known?.Status === 'critical' && known.Output === wanted.Output) return [];
+  return [{ type: CATALOG_REGISTER, body: { node: fieldsOf(node), skipNodeUpdate: true, checks: [wanted] } }];
 }
 
 function fieldsOf({ CreateIndex: _created, ModifyIndex: _modified, ...fields }: Node): NodeFields {
   return fields;
 }
 
-function hasSerfHealth(reader: StateReader, node: string, status: 'passing' | 'critical'): boolean {
-  return reader.get(checksTable, checkKey(node, SERF_HEALTH_CHECK_ID))?.Status === status;
+function serfHealthOf(reader: StateReader, node: Node): HealthCheck | undefined {
+  return reader.get(checksTable, checkKey(node.Node, SERF_HEALTH_CHECK_ID));
 }
 
 /** Names by key of the nodes that were registered as members of gossip. External nodes have no `serfHealth` check. */

@@ -1,5 +1,6 @@
 import { type Backoff, longestBackoffMs } from '@lictor/base';
 import type { Clock, Logger, Member, Metrics, Timer } from '@lictor/protocol';
+import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { MemberPool } from '../cluster/directory.ts';
 import type { StateReader } from '../state/types.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
@@ -19,14 +20,16 @@ export interface ReconcileDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly pool: MemberPool;
+  /** Tells which servers cannot write their log. Default: none. */
+  readonly autopilot?: Pick<Autopilot, 'servers' | 'onLogFault'>;
   readonly reader: () => StateReader;
   readonly propose: (type: string, body: unknown) => Promise<unknown>;
 }
 
 /**
  * Keeps the catalog equal to the members of gossip. A living member has a node with a passing `serfHealth` check, and the `consul` service when
- * it is a server. A failed member's check is critical. A member that left, was pruned or was reaped has no node. It runs when leadership is
- * gained, when members change, and once a minute.
+ * it is a server. The check is critical for a failed member, and for a server that cannot write its log. A member that left, was pruned or was
+ * reaped has no node. It runs when leadership is gained, when members change, and once a minute.
  */
 export class MemberReconciler implements LeaderTask {
   readonly #selfId: string;
@@ -52,10 +55,15 @@ export class MemberReconciler implements LeaderTask {
     this.#isRunning = true;
     this.#failures = 0;
     this.#missing.clear();
-    this.#unsubscribe = this.#deps.pool.onChange((removed) => {
+    const leavePool = this.#deps.pool.onChange((removed) => {
       if (removed !== undefined) this.#missing.add(nodeKey(removed));
       void this.#run();
     });
+    const leaveAutopilot = this.#deps.autopilot?.onLogFault(() => void this.#run());
+    this.#unsubscribe = () => {
+      leavePool();
+      leaveAutopilot?.();
+    };
     await this.#run();
   }
 
@@ -127,7 +135,9 @@ export class MemberReconciler implements LeaderTask {
   async #reconcile(member: Member): Promise<void> {
     const { clock, metrics, pool, reader, propose, logger } = this.#deps;
     const startMs = clock.monotonic();
-    const corrections = correctionsFor(reader(), member, pool, this.#selfId);
+    // This server leads, so its own log works, whatever the last probes have found.
+    const server = this.#deps.autopilot?.servers().find(({ id }) => id === member.id && id !== this.#selfId);
+    const corrections = correctionsFor(reader(), member, pool, this.#selfId, server?.stats?.logFault);
     for (const { type, body } of corrections) {
       await propose(type, body);
       logger.info('updated the catalog for a member', { member: member.name, status: member.status });

@@ -9,14 +9,14 @@ export const CONSUL_SERVICE = 'consul';
 const OUTPUTS = { passing: 'Agent alive and reachable', critical: 'Agent not live or unreachable' } as const;
 
 /** The check that shows whether gossip can reach a member's node. */
-export function serfHealth(node: string, status: keyof typeof OUTPUTS): HealthCheck {
+export function serfHealth(node: string, status: keyof typeof OUTPUTS, output: string = OUTPUTS[status]): HealthCheck {
   return {
     Node: node,
     CheckID: SERF_HEALTH_CHECK_ID,
     Name: 'Serf Health Status',
     Status: status,
     Notes: '',
-    Output: OUTPUTS[status],
+    Output: output,
     ServiceID: '',
     ServiceName: '',
     ServiceTags: [],

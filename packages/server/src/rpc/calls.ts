@@ -62,6 +62,8 @@ export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
   readonly tokens: TokenResolver;
   /** Calls to servers of this datacenter. */
   readonly remote: RemoteCalls;
+  /** The addresses of the other living servers. */
+  readonly otherAddresses?: () => readonly string[];
   readonly toDatacenter: (datacenter: string) => RemoteCalls;
   /** The TLS settings that agents with certificates from `auto_encrypt` get; undefined without TLS. */
   readonly admission: { readonly caPems: readonly string[]; readonly verifiesServerHostname: boolean } | undefined;

@@ -1,7 +1,7 @@
 import { type Clock, LictorError, type Metrics, type QueryOptions, type Random } from '@lictor/protocol';
 import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
-import { noLeader } from '../consensus/errors.ts';
+import { logFailed, noLeader } from '../consensus/errors.ts';
 import { isRecentEnough } from '../consensus/staleness.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
@@ -87,6 +87,7 @@ export class ConsistencyGate {
   #checkAge({ maxStaleMs }: QueryOptions): void {
     const { consensus } = this.#deps;
     if (isRecentEnough(consensus, maxStaleMs)) return;
+    if (consensus.isOutdated === true) throw logFailed(consensus.logFault);
     throw new LictorError('unavailable', `state is ${consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
   }
 }

@@ -16,6 +16,7 @@ import {
   type ServerRpc,
 } from '@lictor/protocol';
 import { assert, type ReadReply, type WaitLimits } from '@lictor/protocol/internal';
+import { logFailed } from '../consensus/errors.ts';
 import type { Applied, Consensus } from '../consensus/types.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
@@ -58,6 +59,13 @@ export class Dispatcher implements ServerRpc {
     this.#methods = collectMethods(endpoints);
     this.#gate = new ConsistencyGate(config, deps);
     this.#stateReads = new StateReads(config.datacenter, { ...deps, gate: this.#gate });
+    deps.consensus.onLeaderChange(() => {
+      if (deps.consensus.isOutdated !== true) return;
+      // Blocked queries would wait for changes that no longer arrive.
+      const error = logFailed(deps.consensus.logFault);
+      this.#stateReads.interrupt(error);
+      this.#gate.close(error);
+    });
   }
 
   call<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions = NO_OPTIONS): Promise<RpcReply<M>> {
@@ -83,6 +91,8 @@ export class Dispatcher implements ServerRpc {
     const method = this.#methods.get(name);
     if (method === undefined) throw new LictorError('invalid-argument', `unknown RPC method: ${name}`);
     requireWellFormed(method, request);
+    const { consensus } = this.#deps;
+    if (consensus.isOutdated === true && method.rules.runsOn !== 'any-server') throw logFailed(consensus.logFault);
     // Methods that are open to every caller do not look at the token, which need not exist.
     const caller = method.rules.acl.kind === 'open' ? undefined : token;
     const { endpoint } = method;

@@ -151,6 +151,11 @@ export class SharedQueries {
   /** Fails all blocked callers and every later call of `block`, and drops all answers. */
   close(error: LictorError): void {
     this.#closed = error;
+    this.interrupt(error);
+  }
+
+  /** Fails the callers that are blocked now, and drops all answers. */
+  interrupt(error: LictorError): void {
     for (const answer of this.#answers.splice(0)) answer();
     for (const query of this.#queries.values()) {
       for (const caller of query.callers) {

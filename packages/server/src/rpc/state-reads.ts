@@ -113,6 +113,11 @@ export class StateReads {
     }
   }
 
+  /** Fails the calls that are blocked now. */
+  interrupt(error: LictorError): void {
+    this.#queries.interrupt(error);
+  }
+
   /** Fails all blocked calls and every later one. */
   close(error: LictorError): void {
     this.#queries.close(error);

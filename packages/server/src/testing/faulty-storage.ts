@@ -1,5 +1,7 @@
 import { silentLogger } from '@lictor/protocol';
+import type { FakeClock } from '@lictor/protocol/testing';
 import { DiskLogStore, FileSnapshotStore, levelDisk, type LogDisk, type SnapshotFiles, systemFiles } from '@lictor/raft';
+import { until } from '@lictor/test-kit';
 import { join } from 'node:path';
 import type { RaftStorage } from '../consensus/index.ts';
 
@@ -27,6 +29,14 @@ export function createFaultyStorage(dataDir: string, faults: StorageFaults): Raf
 
 export function noSpace(): Error {
   return Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
+}
+
+/** Moves the clock in small steps, between which the real files get their turn. */
+export async function advanceUntil({ clock }: { readonly clock: FakeClock }, isDone: () => boolean): Promise<void> {
+  await until(async () => {
+    await clock.advance(250);
+    return isDone();
+  });
 }
 
 function wrapLog(disk: LogDisk, faults: StorageFaults): LogDisk {

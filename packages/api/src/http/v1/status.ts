@@ -1,3 +1,4 @@
+import { describeDiskFault } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../reply/reply.ts';
@@ -26,5 +27,6 @@ async function peers(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function ready(_request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (!deps.config().server) return textReply(404, 'Only a server answers at this path');
   const { value } = await deps.server.call('Status.RaftStats', {});
+  if (value.logFault !== undefined) return textReply(503, `This server cannot write its Raft log: ${describeDiskFault(value.logFault)}`);
   return value.isReady === true ? TRUE_REPLY : textReply(503, 'This server knows no leader, has no vote, or is catching up');
 }

@@ -15,6 +15,8 @@ export interface StopDeps {
   readonly left: Promise<void>;
   /** Resolves with false when all attempts to join the configured members have failed. */
   readonly joined: Promise<boolean>;
+  /** Resolves with the reason when a server cannot go on. */
+  readonly failed?: Promise<Error> | undefined;
 }
 
 /**
@@ -24,7 +26,7 @@ export interface StopDeps {
  * 2. SIGINT and SIGTERM make the agent leave its cluster when the configuration says so (`skip_leave_on_interrupt`, `leave_on_terminate`).
  *    Otherwise, and at a second signal, the agent stops at once with exit code 1.
  */
-export function awaitStop({ io, agent, logger, left, joined }: StopDeps): Promise<number> {
+export function awaitStop({ io, agent, logger, left, joined, failed }: StopDeps): Promise<number> {
   return new Promise((resolve) => {
     let isLeaving = false;
     const finish = (code: number): void => {
@@ -70,6 +72,10 @@ export function awaitStop({ io, agent, logger, left, joined }: StopDeps): Promis
     }
     void joined.then((hasJoined) => {
       if (!hasJoined) finish(EXIT.failure);
+    });
+    void failed?.then((error) => {
+      logger.error('The server cannot go on. Exiting', { error: error.message });
+      finish(EXIT.failure);
     });
     void left.then(() => {
       if (isLeaving) logger.info('Graceful exit completed');

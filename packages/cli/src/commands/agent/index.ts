@@ -100,7 +100,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     logger.info('Consul agent running!');
     watches.apply(config);
     const stopAutoReload = config.autoReloadConfig ? autoReload(request, running.agent, systemClock, logger) : undefined;
-    const exitCode = await awaitStop({ io, agent: running.agent, logger, left: running.left, joined: running.joined });
+    const exitCode = await awaitStop({ ...running, io, logger });
     logger.info('Requesting shutdown');
     stopAutoReload?.();
     watches.stop();

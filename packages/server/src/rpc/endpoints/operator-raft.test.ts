@@ -33,6 +33,8 @@ function setUp(configuration: RaftConfiguration['Servers'] = observe({ a: { role
     watch: () => undefined,
     close: () => undefined,
     state: () => state,
+    servers: () => [],
+    onLogFault: () => () => undefined,
     noteRemoved: (id) => void removed.push(id),
   };
   const writes = createOperatorRaftWrites(consensus, autopilot);

@@ -1,0 +1,73 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { MemoryGauge } from '@lictor/server/internal';
+
+const MIB = 1024 * 1024;
+/** V8 counts its young generation in the limit of the heap, but lasting data cannot use it. It has at most this size by default. */
+const YOUNG_BYTES = 96 * MIB;
+/** From this share of the limit on, all resident memory counts as used, because the system ends the process whether or not it is free inside. */
+const RESIDENT_SHARE = 0.95;
+
+/**
+ * Measures this process against the limit of V8's heap, and against that of its control group or machine.
+ *
+ * The allocator keeps much of what the program has freed, and uses it again. So the use of the process is what V8 holds now, in its heap and in
+ * buffers, plus the distance between the peaks of that and of the resident memory.
+ */
+export function systemMemoryGauge(): MemoryGauge {
+  const oldSpaceBytes = oldSpaceFlag([process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' '));
+  const machineBytes = totalmem() || Number.MAX_SAFE_INTEGER;
+  let collect: NodeJS.GCFunction | undefined;
+  let [resident, peakResident, peakHeld] = [0, 0, 0];
+  let limitBytes = machineBytes;
+  return {
+    read: () => {
+      const { used_heap_size: heap, heap_size_limit: heapLimit, external_memory: buffers } = getHeapStatistics();
+      try {
+        resident = residentBytes();
+        // The limit of a container can change while it runs.
+        limitBytes = Math.min(groupLimitBytes() || machineBytes, machineBytes);
+      } catch {
+        // Without a free descriptor the last readings stand.
+      }
+      peakResident = Math.max(peakResident, resident);
+      peakHeld = Math.max(peakHeld, heap + buffers);
+      const estimate = heap + buffers + Math.max(0, peakResident - peakHeld);
+      return [
+        { kind: 'heap', usedBytes: heap, limitBytes: oldSpaceBytes ?? Math.round(heapLimit - Math.min(YOUNG_BYTES, heapLimit / 4)) },
+        { kind: 'process', usedBytes: resident >= RESIDENT_SHARE * limitBytes ? resident : Math.min(resident, estimate), limitBytes },
+      ];
+    },
+    collect: () => {
+      // A changed flag makes V8 refuse cached code, so it is set only when it is needed.
+      if (collect === undefined) setFlagsFromString('--expose-gc');
+      collect ??= runInNewContext('gc') as NodeJS.GCFunction;
+      collect();
+      // Buffers are freed by another thread, for which the next collection waits.
+      collect({ type: 'minor' });
+    },
+  };
+}
+
+/** Returns the size that the last `--max-old-space-size` among Node's options sets. */
+function oldSpaceFlag(options: string): number | undefined {
+  const mebibytes = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size[= ](\d+)/g)].at(-1)?.[1] ?? 0);
+  return mebibytes > 0 ? mebibytes * MIB : undefined;
+}
+
+/** Returns 0 without a limit. With version 1 of control groups Node reports the soft limit, which a process may exceed, so the file is read here. */
+function groupLimitBytes(): number {
+  const group = process.platform === 'linux' ? /^\d+:memory:(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1] : undefined;
+  if (group === undefined) return process.constrainedMemory();
+  // A container sees its own group as the root.
+  const file = [group, ''].map((folder) => `/sys/fs/cgroup/memory${folder}/memory.limit_in_bytes`).find((path) => existsSync(path));
+  return file === undefined ? 0 : Number(readFileSync(file, 'utf8'));
+}
+
+/** On Linux this leaves out mapped files, such as the program and LevelDB's tables, because the system takes those pages back. */
+function residentBytes(): number {
+  const kibibytes = process.platform === 'linux' ? /^RssAnon:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] : undefined;
+  return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
+}
