@@ -71,14 +71,14 @@ describe('lictor doctor', { timeout: 240_000 }, () => {
   it('says which checks a token may not make, and refuses an unknown token', async () => {
     const partial = await tokenWith('operator = "read" node_prefix "" { policy = "read" } service "service-1" { policy = "read" }');
     const limited = new Doctor(near.httpAddress, partial);
-    const { exitCode, checks } = await limited.until((each) => each.with('passed').length === 8);
+    const { exitCode, checks } = await limited.until((each) => each.with('passed').length === 9);
     expect([exitCode, checks.with('incomplete')]).toEqual([3, ['sidecars', 'upstreams', 'entries']]);
     expect(checks.get('upstreams')?.Unchecked).toEqual([expect.stringContaining("lacks permission 'service:read'")]);
     expect((await limited.until((each) => isWell(each), '-skip=sidecars', '-skip=upstreams', '-skip=entries')).exitCode).toBe(0);
 
     const anonymous = await new Doctor(near.httpAddress).run();
     expect(anonymous.exitCode).toBe(3);
-    expect(anonymous.stdout).toContain('No findings. 11 of 11 checks could not be completed.');
+    expect(anonymous.stdout).toContain('No findings. 12 of 12 checks could not be completed.');
     expect(anonymous.stdout).not.toMatch(/server-|client-2|service-/);
     expect(await new Doctor(near.httpAddress, randomUUID()).run()).toMatchObject({
       exitCode: 1,
@@ -97,7 +97,7 @@ describe('lictor doctor', { timeout: 240_000 }, () => {
     onTestFinished(() => void (machineOf(server).disk = machineOf(far).disk = ROOMY));
     machineOf(server).disk = { ...ROOMY, freeBytes: 5 * 2 ** 30 };
     const short = /^warning server-1: Only 5.0 GiB of 100.0 GiB .* cannot write its log/;
-    const isOnlyFault = (checks: Checks): boolean => checks.with('passed').length === 10 && checks.get('disks')?.Unchecked.length === 0;
+    const isOnlyFault = (checks: Checks): boolean => checks.with('passed').length === 11 && checks.get('disks')?.Unchecked.length === 0;
     expect((await doctor.until(isOnlyFault)).exitCode).toBe(2);
     expect((await doctor.until(isOnlyFault, '-fail-on=critical')).exitCode).toBe(0);
     machineOf(far).disk = { ...ROOMY, freeInodes: 0 };
@@ -137,7 +137,7 @@ describe('lictor doctor', { timeout: 240_000 }, () => {
 
   it('finds an entry that nothing uses, which fails only a strict run', async () => {
     await near.client.config.set({ Kind: 'service-defaults', Name: 'srevice-1', Protocol: 'http' });
-    const isOnlyFault = (checks: Checks): boolean => checks.with('passed').length === 10 && checks.get('entries')?.Status === 'findings';
+    const isOnlyFault = (checks: Checks): boolean => checks.with('passed').length === 11 && checks.get('entries')?.Status === 'findings';
     const { exitCode, checks } = await doctor.until(isOnlyFault);
     expect([exitCode, (await doctor.until(isOnlyFault, '-fail-on=info')).exitCode]).toEqual([0, 2]);
     expect((await doctor.run()).stdout).toMatch(/^entries +INFO\n {4}\[info\] service-defaults\/srevice-1: No service .*\n {8}Remedy: /m);

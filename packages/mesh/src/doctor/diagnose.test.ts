@@ -1,4 +1,4 @@
-import { type AgentVitals, MAX_FINDINGS, type SurveyAnswer } from '@lictor/protocol/internal';
+import { type AgentVitals, MAX_FINDINGS, type ServerVitals, type SurveyAnswer } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { diagnose } from './diagnose.ts';
 import type { Facts, ServerFact } from './facts.ts';
@@ -26,6 +26,7 @@ const answer = (node: string, vitals: Partial<AgentVitals> = {}, rest: Partial<S
   maxOffsetMs: 0,
   ...rest,
 });
+const SERVER: ServerVitals = { logFault: '', snapshotFault: '', logWriteMs: 1, memory: null };
 const surveyOf = (...answers: SurveyAnswer[]): Pick<Facts, 'survey' | 'members'> => ({
   survey: { value: { answers, earlier: [], silent: [], unknown: [] } },
   members: { value: answers.map(({ node, isServer }) => ({ name: node, address: '', isServer, status: 'alive' })) },
@@ -36,7 +37,7 @@ const WELL: Facts = {
   nowMs: 0,
   leader: { value: 's1:8300' },
   servers: { value: [server('s1', 'leader')] },
-  ...surveyOf(answer('s1')),
+  ...surveyOf(answer('s1', { server: SERVER })),
   authorities: { value: null },
   stoppedProxies: NONE,
   deniedUpstreams: NONE,
@@ -61,6 +62,30 @@ describe('diagnose', () => {
       );
     },
   );
+
+  it.each<readonly [string, Partial<ServerVitals>, string, RegExp]>([
+    ['disks', { logFault: 'EDQUOT' }, 'critical', /cannot write its Raft log.*quota/],
+    ['disks', { snapshotFault: 'ENOSPC' }, 'warning', /snapshot has failed.*disk is full/],
+    ['disks', { logWriteMs: 50 }, 'warning', /disk is slow.* 50 ms/],
+    ['disks', { logWriteMs: 1000 }, 'critical', /disk is slow/],
+    [
+      'memory',
+      { memory: { kind: 'heap', usedBytes: 3 * GIB, limitBytes: 4 * GIB, level: 'short' } },
+      'warning',
+      /3.0 GiB of 4.0 GiB of heap/,
+    ],
+    ['memory', { memory: { kind: 'process', usedBytes: GIB, limitBytes: GIB, level: 'full' } }, 'critical', /are refused/],
+  ])('finds in %s a server with %j', (id, vitals, Severity, problem) => {
+    const findings = checkOf(id, surveyOf(answer('s1', { server: { ...SERVER, ...vitals } })))?.Findings;
+    expect(findings).toMatchObject([{ Severity, Subject: 's1', Problem: expect.stringMatching(problem) }]);
+  });
+
+  it('names a failed log as the cause of an unhealthy server, and of a missing leader', () => {
+    const servers = { value: [server('s1', 'leader'), { ...server('s2'), Healthy: false }, server('s3')] };
+    const facts = { servers, ...surveyOf(answer('s2', { server: { ...SERVER, logFault: 'ENOSPC' } })) };
+    expect(checkOf('quorum', facts)?.Findings[0]?.Problem).toBe('The server cannot write its Raft log: its disk is full (ENOSPC).');
+    expect(checkOf('quorum', { ...facts, leader: { value: '' } })?.Findings[0]?.Problem).toContain('s2 cannot write its Raft log');
+  });
 
   it('lists the most severe of many findings, and counts the others', () => {
     const answers = Array.from({ length: 5000 }, (_, at) => {

@@ -4,6 +4,7 @@ import { checkClocks } from './checks/clocks.ts';
 import { checkDisks } from './checks/disks.ts';
 import { checkEntries } from './checks/entries.ts';
 import { checkGossip } from './checks/gossip.ts';
+import { checkMemory } from './checks/memory.ts';
 import { checkQuorum } from './checks/quorum.ts';
 import { checkSidecars } from './checks/sidecars.ts';
 import { checkSnapshots } from './checks/snapshots.ts';
@@ -19,6 +20,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   gossip: checkGossip,
   clocks: checkClocks,
   disks: checkDisks,
+  memory: checkMemory,
   versions: checkVersions,
   certificates: checkCertificates,
   sync: checkSync,

@@ -69,6 +69,10 @@ export function countOf(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+export function sizeOf(bytes: number): string {
+  return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+}
+
 /** The length of a period, in days when it is long. */
 export function periodOf(periodMs: number): string {
   const lengthMs = Math.abs(periodMs);

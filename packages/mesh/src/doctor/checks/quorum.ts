@@ -1,11 +1,22 @@
+import { describeDiskFault } from '@lictor/protocol/internal';
 import { type Check, countOf, type Examination, listOf, shellWord } from '../examination.ts';
 import type { Facts, ServerFact } from '../facts.ts';
 
+const SEE_DISKS = 'The check `disks` has the remedy.';
 const RECOVER = 'If a majority is lost for good, stop the others and run `lictor operator recover`.';
 
 export const checkQuorum: Check = (facts, examination) => {
   if ('missing' in facts.leader) {
     const problem = `No server answers ${facts.node}: ${facts.leader.missing}.${describeGossip(facts)}`;
+    if (facts.leader.missing.includes('cannot write its Raft log')) {
+      examination.add(
+        'critical',
+        'cluster',
+        problem,
+        'Give the disks of the servers room, or repair them. The servers then return by themselves.',
+      );
+      return '';
+    }
     examination.add(
       'critical',
       'cluster',
@@ -16,13 +27,15 @@ export const checkQuorum: Check = (facts, examination) => {
   }
   const servers = examination.read(facts.servers);
   if (facts.leader.value === '') explainNoLeader(facts, servers, examination);
-  else if (servers !== undefined) return checkMargin(servers, examination);
+  else if (servers !== undefined) return checkMargin(servers, logFaultsOf(facts), examination);
   return '';
 };
 
 function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefined, examination: Examination): void {
   const add = (cause: string, remedy: string): void =>
     examination.add('critical', 'cluster', `There is no leader, so writes and default reads fail.${cause}`, remedy);
+  const faults = [...logFaultsOf(facts)].map(([name, fault]) => ` ${name} cannot write its Raft log: ${describeDiskFault(fault)}.`);
+  if (faults.length > 0) return add(`${faults.join('')}${describeGossip(facts)}`, SEE_DISKS);
   if (servers === undefined) return add(describeGossip(facts), `Start the servers that are down. ${RECOVER}`);
   const voters = servers.filter(isVoter);
   if (voters.length === 0) {
@@ -41,10 +54,13 @@ function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefine
   );
 }
 
-function checkMargin(servers: readonly ServerFact[], examination: Examination): string {
+function checkMargin(servers: readonly ServerFact[], faults: ReadonlyMap<string, string>, examination: Examination): string {
   for (const { Name, Address, Healthy, NodeStatus } of servers) {
     if (Healthy) continue;
-    if (NodeStatus === 'alive') {
+    const fault = faults.get(Name);
+    if (fault !== undefined) {
+      examination.add('warning', Name, `The server cannot write its Raft log: ${describeDiskFault(fault)}.`, SEE_DISKS);
+    } else if (NodeStatus === 'alive') {
       const problem = 'The server is unhealthy: it lags behind the leader, or has no contact with it.';
       examination.add(
         'warning',
@@ -73,6 +89,12 @@ function checkMargin(servers: readonly ServerFact[], examination: Examination): 
     );
   }
   return `${state}, and ${margin} can fail`;
+}
+
+/** The codes of the errors that keep servers from writing their logs, by node. */
+function logFaultsOf({ survey }: Facts): ReadonlyMap<string, string> {
+  const answers = 'value' in survey ? survey.value.answers : [];
+  return new Map(answers.flatMap(({ node, vitals }) => (vitals.server?.logFault ? [[node, vitals.server.logFault]] : [])));
 }
 
 /** Gossip still knows the servers when they cannot tell about themselves. */
