@@ -26,6 +26,28 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "Commits take {{ $value }} ms" }
+      - alert: LictorLogFailed
+        expr: consul_raft_log_failed == 1 or increase(consul_raft_log_failures[10m]) > 2
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} cannot write its Raft log, because its disk is full or fails: lictor doctor shows which" }
+      - alert: LictorDiskNearlyFull
+        expr: consul_server_disk_low == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "The disk of {{ $labels.instance }} is nearly full" }
+      - alert: LictorRaftSnapshotsFail
+        expr: increase(consul_raft_snapshot_failed[10m]) > 0
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} cannot write a Raft snapshot, so its log keeps growing" }
+      - alert: LictorMemoryShort
+        expr: consul_server_memory_short == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} is nearing its memory limit" }
+      - alert: LictorMemoryFull
+        expr: consul_server_memory_full == 1
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} is at its memory limit: writes that add data are refused" }
       - alert: LictorEventLoopDelay
         expr: consul_runtime_event_loop_delay_p99 > 100
         for: 5m

@@ -110,6 +110,7 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 5
             failureThreshold: 600
+          # This path answers 200 without a leader, and 503 with the cause while the server cannot write its log.
           livenessProbe:
             httpGet: { scheme: {{ upper $api.scheme }}, port: {{ $api.scheme }}, path: /v1/status/leader }
             periodSeconds: 10
