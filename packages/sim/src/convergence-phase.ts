@@ -15,8 +15,8 @@ export interface ConvergencePhaseDeps {
   readonly refusedValues: ReadonlySet<string>;
 }
 
-/** The time that a server may need for its first start or a restart. */
-const START_MS = 6000;
+/** The time that a server may need for its first start, a restart, or the next attempt to open its log. */
+const START_MS = 9000;
 const LEADER_WITHIN_MS = 10 * ELECTION_TIMEOUT_MS;
 /** Twice the longest TTL, and time for another attempt. */
 const SESSIONS_END_WITHIN_MS = 40_000;
@@ -133,10 +133,10 @@ export class ConvergencePhase {
 
   #describe(): string {
     const { cluster, observers } = this.#deps;
-    const states = cluster.running.map(({ machine, nodeId, server, isUp, hasFailed }) => {
+    const states = cluster.running.map(({ machine, nodeId, server, isUp }) => {
       const { consensus, store } = server;
       const { state, term, lastLogIndex, commitIndex, appliedIndex } = consensus.stats();
-      const flags = `${isUp ? '' : ' not up'}${hasFailed ? ' failed' : ''}`;
+      const flags = `${isUp ? '' : ' not up'}${consensus.logFault === undefined ? '' : ` ${consensus.logFault}`}`;
       const log = `${state} term ${term} last ${lastLogIndex} commit ${commitIndex} applied ${appliedIndex} state ${store.appliedIndex}`;
       const members = consensus.configuration().Servers.map(({ ID, Voter }) => `${ID.slice(0, 8)}${Voter ? '' : ' (learner)'}`);
       return `${machine.name} ${nodeId.slice(0, 8)}${flags} ${log} members ${members.join(', ')}`;

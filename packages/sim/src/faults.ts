@@ -5,6 +5,7 @@ import type { Machine } from './cluster/machine.ts';
 import type { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
 import { pick } from './clients/world.ts';
+import { DISK_FAULTS } from './disk/disk-deps.ts';
 import type { Links } from './network/links.ts';
 import type { Scheduler } from './time/scheduler.ts';
 import type { FaultPlan } from './fault-plan.ts';
@@ -134,8 +135,13 @@ export class Faults {
     const { random, scheduler } = this.#deps;
     const dice = random.float();
     scheduler.note('disk', machine.name, dice);
-    if (dice < 0.5) machine.stall(scheduler.nowMs + random.float() * 3 * ELECTION_TIMEOUT_MS);
-    else machine.fail(dice < 0.75 ? 'ENOSPC' : 'EIO');
+    if (dice < 0.4) machine.stall(scheduler.nowMs + random.float() * 3 * ELECTION_TIMEOUT_MS);
+    else
+      machine.fail(
+        pick(random, DISK_FAULTS) ?? 'ENOSPC',
+        scheduler.nowMs + random.float() * 6 * ELECTION_TIMEOUT_MS,
+        dice < 0.75 ? 1 : 0.2,
+      );
   }
 
   /**

@@ -5,7 +5,7 @@ import { Caller, type PendingCall } from './clients/caller.ts';
 import { KEYS, KvClient } from './clients/kv-client.ts';
 import { LockClient, registerClientNode } from './clients/lock-client.ts';
 import { Watcher } from './clients/watcher.ts';
-import type { ClientWorld, Counts } from './clients/world.ts';
+import { CALL_MS, type ClientWorld, type Counts } from './clients/world.ts';
 import { Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
@@ -103,7 +103,9 @@ export class Simulation {
     );
     this.#operator = new Operator(this.#cluster, scheduler, random);
     const noteLate = ({ process, method, sinceMs, dueMs }: PendingCall, tookMs: number): void => {
-      const allowedMs = dueMs - sinceMs + this.#cluster.pausedSince(process, sinceMs) + LATE_MS;
+      // A call that a failing log has interrupted starts again at another server.
+      const limitMs = process.wasOutdatedSince(sinceMs) ? 2 * (dueMs - sinceMs) + CALL_MS : dueMs - sinceMs;
+      const allowedMs = limitMs + this.#cluster.pausedSince(process, sinceMs) + LATE_MS;
       if (tookMs > allowedMs) report(`late: ${method} at ${process.machine.name} took ${tookMs} ms; the limit is ${allowedMs} ms`);
     };
     this.#caller = new Caller(scheduler, noteLate, () => this.#observers.reference.caughtUp());
@@ -167,10 +169,6 @@ export class Simulation {
       this.#scheduler.every(some(faultEveryMs), () => this.#faults.inject());
       this.#scheduler.every(some(operatorEveryMs), () => this.#operator.act(hasMembershipChanges && !this.#faults.isOver));
     });
-    this.#scheduler.every(
-      () => 300,
-      () => this.#restartFailed(),
-    );
     await this.#scheduler.run(faultsMs);
     this.#scheduler.note('the faults are over');
     this.#links.conditions = { delayMs: 2, slowDelayMs: 5, lossRate: 0, isOrdered: true, breakRate: 0 };
@@ -190,19 +188,6 @@ export class Simulation {
   #readBeforePause(process: ServerProcess): void {
     if (this.#world.isOver || this.#cluster.leader !== process) return;
     for (const key of KEYS) void new KvClient(this.#world).read(process, key);
-  }
-
-  /** Restarts servers whose log has failed, as a supervisor does. */
-  #restartFailed(): void {
-    for (const process of this.#cluster.running) {
-      if (!process.hasFailed || process.isStopping) continue;
-      if (this.#random.float() < 0.5 && process.isUp) {
-        this.#cluster.stop(process);
-      } else {
-        this.#cluster.kill(process);
-        this.#cluster.restartLater(process.machine);
-      }
-    }
   }
 
   #elected(nodeId: string): void {

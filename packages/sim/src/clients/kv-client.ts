@@ -137,9 +137,11 @@ export class KvClient {
     const { caller, answers, counts, report, heardLeaderAgoMs } = this.#world;
     const { consistency = 'default', maxStaleMs } = options.query ?? {};
     let floor = 0;
+    let sinceMs = 0;
     // A server that is catching up forwards stale reads, whose answers then describe its leader.
     let isBehind = false;
     const before = (): void => {
+      sinceMs = this.#world.scheduler.nowMs;
       isBehind = server.server.consensus.isCatchingUp === true;
       const applied = isBehind ? 0 : server.server.store.appliedIndex;
       floor = Math.max(ownIndex, consistency === STALE ? applied : answers.acknowledged);
@@ -148,6 +150,10 @@ export class KvClient {
       if (answer.kind !== 'ok') return;
       counts.reads++;
       const { reply } = answer;
+      if (consistency === STALE && server.wasOutdatedSince(sinceMs)) {
+        isBehind = true;
+        floor = Math.max(ownIndex, answers.floorAfterFailure(server, sinceMs));
+      }
       const shown = answers.read(reply, { key, floor, describe: `${consistency} read at ${server.machine.name}` });
       this.#seen.set(key, reply.value?.ModifyIndex ?? 0);
       if (consistency !== STALE) {

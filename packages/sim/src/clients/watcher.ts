@@ -53,6 +53,7 @@ export class Watcher {
       this.#world.counts.operations++;
       const waitMs = pick(random, [300, 1000, 3000]) ?? 1000;
       const isBehind = server.server.consensus.isCatchingUp === true;
+      const askedMs = this.#world.scheduler.nowMs;
       const answer = await this.#block(server, { minIndex, shownMs, waitMs, isBehind });
       const answeredMs = this.#world.scheduler.nowMs;
       if (answer.kind !== 'ok') {
@@ -61,7 +62,7 @@ export class Watcher {
       }
       // An index that decreases means that the state was replaced, so start again. The leader's index may be ahead of this server's.
       const { index } = answer.reply.meta;
-      minIndex = index < minIndex || isBehind ? 0 : index;
+      minIndex = index < minIndex || isBehind || server.wasOutdatedSince(askedMs) ? 0 : index;
       shownMs = answeredMs;
     }
   }
@@ -69,7 +70,7 @@ export class Watcher {
   #block(server: ServerProcess, { minIndex, shownMs, waitMs, isBehind }: WatchState): Promise<CallOutcome<ReadReply<unknown>>> {
     const { caller, answers, counts, scheduler } = this.#world;
     const isStale = this.#consistency === 'stale';
-    const isOwnState = isStale && !isBehind;
+    let isOwnState = isStale && !isBehind;
     const key = this.#key;
     let floor = 0;
     let sinceMs = 0;
@@ -83,12 +84,14 @@ export class Watcher {
       counts.blockingReads++;
       const { reply } = answer;
       const pausedMs = this.#world.pausedSince(server, sinceMs);
+      const isPassedOn = isStale && server.wasOutdatedSince(sinceMs);
+      if (isPassedOn) [isOwnState, floor] = [false, answers.floorAfterFailure(server, sinceMs)];
       if (isOwnState && pausedMs === 0) floor = Math.max(floor, answers.appliedLately(server));
       const describe = `${this.#consistency} blocking read from ${minIndex} at ${server.machine.name}`;
       const shown = this.#check(reply, { key, floor, describe });
       if (isOwnState) answers.woken(server, key, { minIndex, shownMs, sinceMs, pausedMs });
       else if (!isStale) answers.acknowledged = Math.max(answers.acknowledged, shown ?? 0);
-      this.#checkOrder(server, minIndex, reply.meta.index);
+      if (!isPassedOn) this.#checkOrder(server, minIndex, reply.meta.index);
     };
     const options = { query: { consistency: this.#consistency, minIndex, maxWaitMs: waitMs } };
     const withinMs = isStale ? (waitMs + (isBehind ? CATCH_UP_MS : 0)) * OVERTIME : waitMs * OVERTIME + CALL_MS;

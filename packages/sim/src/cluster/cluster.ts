@@ -36,11 +36,11 @@ export class Cluster {
   crashes = 0;
   starts = 0;
 
-  constructor(faultPlan: FaultPlan, network: VirtualNetwork, random: Random, deps: ProcessDeps, events: ClusterEvents) {
+  constructor(faultPlan: FaultPlan, network: VirtualNetwork, random: Random, deps: Omit<ProcessDeps, 'failed'>, events: ClusterEvents) {
     this.#faultPlan = faultPlan;
     this.#scheduler = network.scheduler;
     this.#random = random;
-    this.#deps = deps;
+    this.#deps = { ...deps, failed: (process, error) => this.#ended(process, error) };
     this.#events = events;
   }
 
@@ -81,7 +81,7 @@ export class Cluster {
     this.#scheduler.at(0, process, () => {
       process.server.start().then(
         () => this.#started(process),
-        (thrown: unknown) => this.#startFailed(process, thrown),
+        (thrown: unknown) => this.#ended(process, thrown),
       );
     });
   }
@@ -136,21 +136,25 @@ export class Cluster {
   #started(process: ServerProcess): void {
     process.isStarted = true;
     const { machine } = process;
+    // A server on a failing disk starts before it has read its log.
+    if (process.isDead || process.server.consensus.logFault !== undefined) return;
     if (this.damaged.get(machine) === 'log') this.#events.report(`${machine.name} has started although its log has lost a bit`);
     this.damaged.delete(machine);
     this.#scheduler.note('started', machine.name);
   }
 
-  #startFailed(process: ServerProcess, thrown: unknown): void {
+  /** The start has failed, or the server has given up. Nothing else makes a supervisor start it again. */
+  #ended(process: ServerProcess, thrown: unknown): void {
+    if (process.isDead) return;
     const { machine } = process;
     const why = messageOf(thrown);
-    this.#scheduler.note('start failed', machine.name, why);
+    this.#scheduler.note('ended', machine.name, why);
     process.end();
-    if (this.damaged.has(machine)) {
+    if (machine.hasFaults && why.includes('disk fault') && !process.isStarted) this.restartLater(machine);
+    else if (this.damaged.has(machine)) {
       this.damaged.delete(machine);
       this.destroyed.add(machine);
-    } else if (machine.hasFaults) this.restartLater(machine);
-    else this.#events.report(`${machine.name} does not start: ${why}`);
+    } else this.#events.report(`${machine.name} has ended: ${why}`);
   }
 
   #configOf(machine: Machine): ServerConfig {

@@ -1,4 +1,3 @@
-import { randomInteger } from '@lictor/base';
 import { type Random, randomUuid } from '@lictor/protocol';
 import type { DiskFault, DiskDeps } from '../disk/disk-deps.ts';
 import { VirtualFiles } from '../disk/virtual-files.ts';
@@ -23,7 +22,7 @@ export class Machine {
   nodeId: string;
   diskMs: number;
   #stalledUntilMs = 0;
-  #faults: DiskFault[] = [];
+  #fault: { readonly code: DiskFault; readonly untilMs: number; readonly rate: number } | undefined;
 
   constructor(slot: number, random: Random, maxDrift: number, { diskMs }: DiskTiming) {
     this.slot = slot;
@@ -41,7 +40,12 @@ export class Machine {
         const stallMs = Math.max(0, this.#stalledUntilMs - scheduler.nowMs);
         return scheduler.wait(stallMs + this.#random.float() * this.diskMs, owner);
       },
-      takeFault: () => this.#faults.shift(),
+      takeFault: () => {
+        const fault = this.#fault;
+        if (fault === undefined || scheduler.nowMs >= fault.untilMs || this.#random.float() >= fault.rate) return undefined;
+        this.hasFaults = true;
+        return fault.code;
+      },
     };
   }
 
@@ -49,22 +53,21 @@ export class Machine {
     this.#stalledUntilMs = untilMs;
   }
 
-  /** Whether the process has had a disk fault or will have one, so that its errors are expected. */
+  /** Whether the process has had a disk fault, so that its errors are expected. */
   hasFaults = false;
 
-  /** Makes the next write operations fail. */
-  fail(fault: DiskFault): void {
-    this.hasFaults = true;
-    this.#faults = Array.from({ length: 1 + randomInteger(this.#random, 3) }, () => fault);
+  /** Makes this share of the write operations fail for a while, in this process and in later ones. */
+  fail(code: DiskFault, untilMs: number, rate: number): void {
+    this.#fault = { code, untilMs, rate };
   }
 
   /** Starts a new process, which is not affected by earlier faults. */
   begin(): void {
-    this.hasFaults = this.#faults.length > 0;
+    this.hasFaults = false;
   }
 
   repair(): void {
-    this.#faults = [];
+    this.#fault = undefined;
     this.#stalledUntilMs = 0;
   }
 

@@ -14,6 +14,8 @@ export interface ProcessDeps {
   readonly logger: Logger;
   /** Observes what is written to the log. */
   watchLog(process: ServerProcess, log: LogStore): LogStore;
+  /** The server has given up, which ends its process. */
+  failed(process: ServerProcess, error: Error): void;
 }
 
 /** One run of a server: production code from its start to its end. */
@@ -31,8 +33,12 @@ export class ServerProcess implements Owner {
   held: Event[] = [];
   /** The server has reported a successful start. */
   isStarted = false;
-  /** The server's disk has failed, so Raft stays off until a restart. */
-  hasFailed = false;
+  /** When a write of the log has failed, as its disk shows it; undefined once the log has been read again. */
+  logFailedMs: number | undefined;
+  /** When the process has ended. */
+  endedMs = Infinity;
+  #outdatedMs = -Infinity;
+  #wasOutdated = false;
   isStopping = false;
 
   constructor(machine: Machine, config: ServerConfig, deps: ProcessDeps) {
@@ -52,13 +58,42 @@ export class ServerProcess implements Owner {
       random: seededRandom(Math.floor(random.float() * 2 ** 32)),
       logger,
       metrics: silentMetrics,
+      onFailure: (error) => deps.failed(this, error),
       storage: {
-        log: deps.watchLog(this, new DiskLogStore(machine.log.open(disk))),
+        log: deps.watchLog(this, this.#watchFailures(new DiskLogStore(machine.log.open(disk)))),
         snapshots: new FileSnapshotStore(machine.snapshots.open(disk), logger),
         files: machine.serverFiles.open(disk),
       },
       network: serverNetwork(network, this.host, config, { clock: this.clock, logger }),
     });
+    this.server.consensus.onLeaderChange(() => this.wasOutdatedSince(0));
+    this.server.store.onCommit(() => this.wasOutdatedSince(0));
+  }
+
+  /** Whether the server may have passed stale reads to others since then, because its log had failed. */
+  wasOutdatedSince(sinceMs: number): boolean {
+    const isOutdated = this.server.consensus.isOutdated === true || this.logFailedMs !== undefined;
+    if (isOutdated || this.#wasOutdated) this.#outdatedMs = this.#network.scheduler.nowMs;
+    this.#wasOutdated = isOutdated;
+    return this.#outdatedMs >= sinceMs;
+  }
+
+  #watchFailures(log: LogStore): LogStore {
+    const note = (thrown: unknown): never => {
+      this.logFailedMs ??= this.#network.scheduler.nowMs;
+      throw thrown;
+    };
+    return {
+      load: async () => {
+        const stored = await log.load();
+        this.logFailedMs = undefined;
+        return stored;
+      },
+      write: (batch) => log.write(batch).catch(note),
+      trim: (index) => log.trim(index).catch(note),
+      clear: () => log.clear().catch(note),
+      close: () => log.close(),
+    };
   }
 
   /** Whether clients can reach the server. */
@@ -70,6 +105,7 @@ export class ServerProcess implements Owner {
   kill(): void {
     if (this.isDead) return;
     this.isDead = true;
+    this.endedMs = this.#network.scheduler.nowMs;
     this.held = [];
     detach(this.#network, this.host);
     this.machine.crash();
@@ -79,6 +115,7 @@ export class ServerProcess implements Owner {
   end(): void {
     if (this.isDead) return;
     this.isDead = true;
+    this.endedMs = this.#network.scheduler.nowMs;
     detach(this.#network, this.host);
   }
 }

@@ -1,6 +1,7 @@
 import type { Random } from '@lictor/protocol';
 
-export type DiskFault = 'ENOSPC' | 'EIO';
+export const DISK_FAULTS = ['ENOSPC', 'ENOSPC', 'EIO', 'EIO', 'EDQUOT', 'EROFS', 'EMFILE'] as const;
+export type DiskFault = (typeof DISK_FAULTS)[number];
 
 /** What the disks of one process need from the simulation. */
 export interface DiskDeps {
@@ -9,4 +10,14 @@ export interface DiskDeps {
   wait(): Promise<void>;
   /** Returns the fault of the current operation, or undefined if it succeeds. */
   takeFault(): DiskFault | undefined;
+}
+
+export function diskError(fault: DiskFault): Error {
+  return Object.assign(new Error(`${fault}: disk fault`), { code: fault });
+}
+
+/** @throws the fault of the current operation, if it has one */
+export function mayFail(deps: DiskDeps): void {
+  const fault = deps.takeFault();
+  if (fault !== undefined) throw diskError(fault);
 }

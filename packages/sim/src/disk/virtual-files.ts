@@ -1,12 +1,14 @@
 import { randomInteger } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import type { SnapshotFile, SnapshotFiles } from '@lictor/raft';
-import type { DiskDeps } from './disk-deps.ts';
+import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
 
 interface Inode {
   bytes: Buffer;
   /** The content that survives any power cut. */
   synced: Buffer;
+  /** A byte that a failed sync has lost. As on Linux, reads still return it, and later syncs succeed without writing it. */
+  lostAt?: number | undefined;
 }
 
 const READ_BYTES = 16 * 1024;
@@ -80,8 +82,10 @@ export class VirtualFiles {
 
   async #open(name: string, keepBytes: number, deps: DiskDeps): Promise<SnapshotFile> {
     await deps.wait();
-    const inode = this.#names.get(name) ?? { bytes: Buffer.alloc(0), synced: Buffer.alloc(0) };
+    mayFail(deps);
+    const inode: Inode = this.#names.get(name) ?? { bytes: Buffer.alloc(0), synced: Buffer.alloc(0) };
     inode.bytes = inode.bytes.subarray(0, keepBytes);
+    if (keepBytes <= (inode.lostAt ?? 0)) inode.lostAt = undefined;
     this.#names.set(name, inode);
     let isOpen = true;
     const mustBeOpen = (): void => {
@@ -90,8 +94,7 @@ export class VirtualFiles {
     return {
       append: async (bytes) => {
         mustBeOpen();
-        const fault = deps.takeFault();
-        if (fault !== undefined) throw Object.assign(new Error(`${fault}: disk fault`), { code: fault });
+        mayFail(deps);
         inode.bytes = Buffer.concat([inode.bytes, bytes]);
         await Promise.resolve();
       },
@@ -99,7 +102,11 @@ export class VirtualFiles {
         mustBeOpen();
         const { bytes } = inode;
         await deps.wait();
-        inode.synced = bytes;
+        const fault = deps.takeFault();
+        if (fault !== undefined && bytes.length > inode.synced.length) inode.lostAt = bytes.length - 1;
+        if (fault !== undefined) throw diskError(fault);
+        inode.synced =
+          inode.lostAt === undefined ? bytes : Buffer.from(bytes).fill(~(bytes[inode.lostAt] ?? 0), inode.lostAt, inode.lostAt + 1);
       },
       close: () => {
         isOpen = false;

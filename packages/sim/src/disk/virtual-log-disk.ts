@@ -1,7 +1,7 @@
 import { randomInteger } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import type { LogDisk, RecordBatch, StoredRecord } from '@lictor/raft';
-import type { DiskDeps } from './disk-deps.ts';
+import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
 
 interface Write {
   readonly batch: RecordBatch;
@@ -21,7 +21,7 @@ export class VirtualLogDisk {
   /** Opens the disk for one process. */
   open(deps: DiskDeps): LogDisk {
     return {
-      open: () => deps.wait(),
+      open: () => deps.wait().then(() => mayFail(deps)),
       read: () => this.#read(deps),
       write: (batch) => this.#write(batch, deps),
       removeRange: (from, through) => this.#removeRange(from, through, deps),
@@ -77,11 +77,12 @@ export class VirtualLogDisk {
     const fault = deps.takeFault();
     // After an I/O error it is unknown whether the data was written.
     if (fault === undefined || (fault === 'EIO' && deps.random.float() < 0.5)) this.#put(batch);
-    if (fault !== undefined) throw Object.assign(new Error(`${fault}: disk fault`), { code: fault });
+    if (fault !== undefined) throw diskError(fault);
   }
 
   async #removeRange(from: number, through: number, deps: DiskDeps): Promise<void> {
     await deps.wait();
+    mayFail(deps);
     for (let index = from; index <= through; index++) {
       const bytes = this.#records.get(index);
       if (bytes === undefined) continue;

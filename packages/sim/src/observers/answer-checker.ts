@@ -32,7 +32,7 @@ export class AnswerChecker {
   readonly #reference: Reference;
   readonly #report: (what: string) => void;
   readonly #nowMs: () => number;
-  readonly #commits = new WeakMap<ServerProcess, Commit[]>();
+  readonly #commits = new Map<ServerProcess, Commit[]>();
   /** The highest index that a completed write or linearizable read has returned. */
   acknowledged = 0;
 
@@ -42,10 +42,32 @@ export class AnswerChecker {
     this.#report = report;
   }
 
+  noteStart(process: ServerProcess): void {
+    this.#commits.set(process, []);
+  }
+
   noteCommit(process: ServerProcess): void {
+    const { appliedIndex } = process.server.store;
     const commits = this.#commits.get(process) ?? [];
-    commits.push({ index: process.server.store.appliedIndex, atMs: this.#nowMs() });
-    this.#commits.set(process, commits);
+    const before = commits.at(-1)?.index ?? 0;
+    if (appliedIndex < before) this.#report(`monotone state: ${process.machine.name} goes back from ${before} to ${appliedIndex}`);
+    commits.push({ index: appliedIndex, atMs: this.#nowMs() });
+  }
+
+  /**
+   * Returns the oldest index that a stale read may show which began at `sinceMs` and is answered now, through a server whose log has failed.
+   * While that log stays failed, the answer must come from a server with a working one.
+   */
+  floorAfterFailure(process: ServerProcess, sinceMs: number): number {
+    const { logFailedMs = Infinity, server } = process;
+    const isAlone = server.consensus.configuration().Servers.filter(({ Voter }) => Voter).length === 1;
+    if (logFailedMs > this.#nowMs() - WAKE_MS || isAlone) return 0;
+    const fromMs = Math.max(sinceMs, logFailedMs);
+    const isDown = ({ logFailedMs: failedMs = Infinity, endedMs }: ServerProcess): boolean =>
+      Math.min(failedMs + WAKE_MS, endedMs) < fromMs;
+    const sources = [...this.#commits].filter(([other]) => other !== process && !isDown(other));
+    if (sources.length === 0) this.#report(`failed log: ${process.machine.name} answers a stale read although no server has a working log`);
+    return Math.min(...sources.map(([, commits]) => commits.findLast(({ atMs }) => atMs < fromMs)?.index ?? 0));
   }
 
   /** Returns the index that the server's clients could see `WAKE_MS` ago. A blocking query must not return an older state. */

@@ -44,6 +44,7 @@ export class Observers {
 
   created(process: ServerProcess): void {
     const { machine, nodeId, server } = process;
+    this.answers.noteStart(process);
     server.store.onCommit(() => {
       if (process.isDead) return;
       this.reference.committed(machine.name, this.logs.mirrorOf(nodeId), server.store, server.consensus.stats().term);
@@ -72,7 +73,6 @@ export class Observers {
     if (level !== 'error' || process === undefined || process.isDead) return;
     this.#scheduler.note('error', name, message, describe(fields));
     const isFault = process.machine.hasFaults;
-    if (message.startsWith('the log has failed') || (message.startsWith('forming the cluster failed') && isFault)) process.hasFailed = true;
     if (message.startsWith('raft stopped after a fatal error') && !isFault) this.#report(`${name}: ${message} ${describe(fields)}`);
     if (message.startsWith('applying a log entry failed')) this.#report(`${name}: ${message} ${describe(fields)}`);
     if (message === 'RPC failed' && !isFault) this.#report(`${name}: ${message} ${describe(fields)}`);
