@@ -46,6 +46,10 @@ export class ClusterServer {
     return this.#process?.output ?? '';
   }
 
+  get pid(): number | undefined {
+    return this.#process?.pid;
+  }
+
   get running(): boolean {
     return this.#process?.running ?? false;
   }
