@@ -12,13 +12,28 @@ const NODES = 'test/kubernetes/nodes/**';
 const suite = process.env['LICTOR_SUITE'] ?? 'all';
 
 /**
- * Small files that compute for long. In a clean clone vitest starts the largest file first, so one of these would run alone at the end.
- * They stay together, so that they share the cores with each other and not with clusters that have timeouts.
+ * The files that start first, in this order. In a clean clone vitest starts the largest file first, so a small one that takes long would run
+ * alone at the end. The browser's tests lead, and those that create network interfaces come last, because Chromium may abort requests when
+ * the machine's addresses change.
  */
-const FIRST = ['sim/src/planted/', 'simulation.long', 'new-tokens.long', 'planted-bugs.long', 'crash.long'];
-
-/** These run before any test creates a network interface, because Chromium may abort requests when the machine's addresses change. */
-const BROWSER = 'test/ui/';
+const FIRST = [
+  'test/ui/walk.long',
+  'test/ui/',
+  'docs/install.long',
+  'rolling-upgrade.long',
+  'connect/rotation.long',
+  'differential.long',
+  'replay-cli.long',
+  'acl/matrix.long',
+  'simulation.long',
+  'planted-bugs.long',
+  'docs/readmes.long',
+  'run-soak.long',
+  'test/bad-days/',
+  'docs/pages.long',
+  'test/estates/',
+  'test/compose/',
+];
 
 /** A test with one of these calls changes its process, and so do the simulator's tests, which replace the turns of the event loop. */
 const CHANGES_PROCESS = /\bvi\.(?:mock|doMock|resetModules|useFakeTimers|stubGlobal|stubEnv)\b|\bprocess\.chdir\b|\bprocess\.env\S* = /;
@@ -40,7 +55,7 @@ function seedOfCommit(): string {
 
 class SlowFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const first = [BROWSER, ...FIRST].flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
+    const first = FIRST.flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
     return [...new Set([...first, ...(await super.sort(files))])];
   }
 }
@@ -70,7 +85,8 @@ export default defineConfig({
       },
     ],
     pool: 'forks',
-    maxWorkers: 2,
+    // The long tests wait for half of their time, for elections, checks and other processes.
+    maxWorkers: suite === 'long' ? 4 : 2,
     sequence: { sequencer: SlowFirstSequencer },
     // These limits end a test that hangs. They say nothing about speed, so that a slow and busy machine keeps within them.
     testTimeout: suite === 'quick' ? 120_000 : 900_000,

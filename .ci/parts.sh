@@ -7,8 +7,8 @@ log=$(mktemp -d)
 touch "$log/counts" "$log/durations"
 # Hundreds of processes load the same dependencies and strip the types of the same sources.
 export NODE_COMPILE_CACHE=$log/compile-cache
-programs=${XDG_CACHE_HOME:-$HOME/.cache}/lictor-ci
-export LICTOR_CONSUL=$programs/consul/consul LICTOR_ENVOY=$programs/envoy/envoy LICTOR_PROGRAMS=$programs/conda
+export LICTOR_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lictor-ci
+export LICTOR_CONSUL=$LICTOR_CACHE/consul/consul LICTOR_ENVOY=$LICTOR_CACHE/envoy/envoy LICTOR_PROGRAMS=$LICTOR_CACHE/conda
 # The engine ends too, if .ci/containers started one.
 trap 'kill $(cat "$log/dockerd.pid" 2>/dev/null) 2>/dev/null; rm -rf "$log"' EXIT
 
@@ -59,6 +59,6 @@ pnpm() { npx --yes "$(node -p 'require("./package.json").packageManager')" "$@";
 
 # Installs the system's packages and the programs with which Lictor is tested. The programs are kept for the next run.
 install_programs() {
-  .ci/install-packages && .ci/containers "$log/dockerd.pid" && scripts/fetch-consul.sh "$programs/consul" &&
-    scripts/fetch-envoy.sh "$programs/envoy" && scripts/fetch-programs.sh "$programs/conda"
+  .ci/install-packages && .ci/containers "$log/dockerd.pid" && scripts/fetch-consul.sh "$LICTOR_CACHE/consul" &&
+    scripts/fetch-envoy.sh "$LICTOR_CACHE/envoy" && scripts/fetch-programs.sh "$LICTOR_CACHE/conda"
 }

@@ -17,16 +17,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { chunksAsScripts, SCOPE } from './lib/chunks-as-scripts.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const PACKAGES = join(ROOT, 'packages');
-/** Another folder may be given, for tests that want a fresh one of their own. */
-const OUTPUT = process.argv[2] === undefined ? join(PACKAGES, 'cli', 'dist', 'bundle') : resolve(process.argv[2]);
-/** Has the fingerprint of the files from which the usual bundle was made. */
+const OUTPUT = join(PACKAGES, 'cli', 'dist', 'bundle');
+const SITE = join(PACKAGES, 'ui', 'dist', 'site');
+/** Has the fingerprint of the files from which the bundle was made. */
 const STAMP = join(ROOT, 'node_modules', '.lictor-bundled');
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
 const CLI = join(PACKAGES, 'cli', 'src');
@@ -69,14 +69,8 @@ const OUTPUT_OPTIONS = {
   comments: { legal: true, annotation: false, jsdoc: false },
 };
 
-const fingerprint = process.argv[2] === undefined ? fingerprintOfInputs() : undefined;
-if (
-  existsSync(OUTPUT) &&
-  existsSync(join(PACKAGES, 'ui', 'dist', 'site')) &&
-  existsSync(STAMP) &&
-  readFileSync(STAMP, 'utf8') === fingerprint
-)
-  process.exit(0);
+const fingerprint = fingerprintOfInputs();
+if (existsSync(OUTPUT) && existsSync(SITE) && existsSync(STAMP) && readFileSync(STAMP, 'utf8') === fingerprint) process.exit(0);
 
 const startedMs = performance.now();
 const staging = `${OUTPUT}.new`;
@@ -101,7 +95,7 @@ rmSync(old, { recursive: true, force: true });
 if (existsSync(OUTPUT)) renameSync(OUTPUT, old);
 renameSync(staging, OUTPUT);
 rmSync(old, { recursive: true, force: true });
-if (fingerprint !== undefined) writeFileSync(STAMP, fingerprint);
+writeFileSync(STAMP, fingerprint);
 
 const chunks = output.filter(({ type }) => type === 'chunk');
 const sizeKb = Math.round(chunks.reduce((sum, { code }) => sum + code.length, 0) / 1024);
@@ -171,14 +165,10 @@ async function build(inputOptions, outputOptions) {
 
 function copyWebUi() {
   const ui = join(PACKAGES, 'ui');
-  const site = join(ui, 'dist', 'site');
-  // A test that bundles for itself must not empty the folder from which the agents of other tests serve.
-  if (process.argv[2] === undefined || !existsSync(site)) {
-    const vite = join(packageFolder('vite', ui), 'bin', 'vite.js');
-    const env = { ...process.env, NODE_ENV: 'production' };
-    execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], { cwd: ui, env, stdio: 'inherit' });
-  }
-  cpSync(site, join(staging, 'site'), { recursive: true });
+  const vite = join(packageFolder('vite', ui), 'bin', 'vite.js');
+  const env = { ...process.env, NODE_ENV: 'production' };
+  execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], { cwd: ui, env, stdio: 'inherit' });
+  cpSync(SITE, join(staging, 'site'), { recursive: true });
 }
 
 /** LevelDB picks among the platforms by itself, given another folder. */

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ROOT } from './runtime.mjs';
 
 /** The ways in which a file names the command, the compiled packages or the built web UI. */
-const USES_BUILD = /bin\/lictor'|'bin', 'lictor'|\/dist\/|'dist\/|\/ui\/'/;
+const USES_BUILD = /bin\/lictor'|'bin', 'lictor'|\/dist\/|'dist\/|\/ui\/'|\bui: \{|ui_config/;
 const RELATIVE_IMPORT = /from '(\.\.?\/[^']+)'/g;
 
 /** Builds before a run of vitest whose tests need that, and ends each run with the line `N passed, N failed, N skipped`. */

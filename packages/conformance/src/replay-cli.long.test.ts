@@ -1,7 +1,3 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@lictor/protocol/testing';
 import { TestProcess } from '@lictor/test-kit';
@@ -10,36 +6,32 @@ import { describeVerdict } from './replay/describe.ts';
 import { judge, readDeviations } from './replay/deviations.ts';
 import { CLI_DEVIATIONS, readRecordedCommands, replayCli } from './replay-cli.ts';
 
-const BUNDLER = fileURLToPath(new URL('../../../scripts/bundle.mjs', import.meta.url));
+/** The bundle is what users install. */
+const BUNDLE = fileURLToPath(new URL('../../cli/dist/bundle/lictor.cjs', import.meta.url));
 /** The agent gets a free port for each of these. */
 const PORTS = ['http', 'dns', 'grpc', 'grpc-tls', 'server', 'serf-lan', 'serf-wan'] as const;
 
 /** The commands were recorded before the agent had coordinates. */
 const LONE = ['-hcl=disable_coordinates = true'];
 
-const folder = mkdtempSync(join(tmpdir(), 'lictor-bundle-'));
-const entry = join(folder, 'bundle', 'lictor.cjs');
 let agent: TestProcess | undefined;
 let httpAddress: string;
 
 beforeAll(async () => {
-  // A new bundle in its own folder is what users install.
-  execFileSync(process.execPath, [BUNDLER, join(folder, 'bundle')], { stdio: 'ignore' });
   const ports = await freePorts(PORTS.length);
   httpAddress = `127.0.0.1:${ports[0]}`;
   const flags = PORTS.map((name, position) => `-${name}-port=${ports[position]}`);
-  agent = new TestProcess(process.execPath, [entry, 'agent', '-dev', '-node=obs', '-log-level=error', ...LONE, ...flags]);
+  agent = new TestProcess(process.execPath, [BUNDLE, 'agent', '-dev', '-node=obs', '-log-level=error', ...LONE, ...flags]);
 });
 
 afterAll(async () => {
   await agent?.stop('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
 });
 
 describe('the command line', () => {
   it('behaves as that of Consul 1.21 with a new agent, except for the listed deviations', async () => {
     await expect.poll(leader, { interval: 100 }).toContain(':');
-    const results = await replayCli({ program: process.execPath, leadingArgs: [entry], httpAddress, commands: readRecordedCommands() });
+    const results = await replayCli({ program: process.execPath, leadingArgs: [BUNDLE], httpAddress, commands: readRecordedCommands() });
     const verdict = judge(results, readDeviations(CLI_DEVIATIONS));
     expect(describeVerdict(verdict)).toMatch(/^\d+ rows as Consul answers, \d+ listed deviations\n$/);
   });

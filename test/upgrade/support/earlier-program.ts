@@ -4,11 +4,12 @@ import { dirname, join } from 'node:path';
 import { ROOT, run } from '../../support/process.ts';
 
 /**
- * Builds the program of an earlier commit with that commit's own lockfile and scripts, and keeps it in `node_modules/.cache` for the next run.
+ * Builds the program of an earlier commit with that commit's own lockfile and scripts, and keeps it for the next run: in `LICTOR_CACHE`, or
+ * else in `node_modules/.cache`.
  * @returns the path of the program
  */
 export async function earlierProgram(commit: string): Promise<string> {
-  const folder = join(ROOT, 'node_modules/.cache', `lictor-${commit}`);
+  const folder = join(process.env['LICTOR_CACHE'] ?? join(ROOT, 'node_modules/.cache'), `lictor-${commit}`);
   const program = join(folder, 'packages/cli/bin/lictor');
   const stamp = join(folder, '.complete');
   if (existsSync(stamp)) return program;

@@ -1,3 +1,4 @@
+import { IS_DEEP, sampleOf } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type AgentPair, findConsul, startPair } from './agents.ts';
 import { generateSteps } from './generate/generate-steps.ts';
@@ -5,6 +6,7 @@ import { recordedSteps } from './recorded-steps.ts';
 import { judgeDifferential, readDifferentialDeviations } from './rules.ts';
 import { runDifferential, type StepResult } from './run.ts';
 
+/** Each listed deviation occurs with one of these. */
 const DEFAULT_SEEDS = [1, 2, 3];
 const STEPS_A_ROUND = 1500;
 const consul = findConsul();
@@ -32,7 +34,7 @@ describe.skipIf(consul === undefined)('Lictor and Consul 1.8.7', () => {
     120_000,
   );
 
-  it.skipIf(isSearch)('have no listed deviation that does not occur', () => {
+  it.skipIf(isSearch || !IS_DEEP)('have no listed deviation that does not occur', () => {
     expect(judgeDifferential(all, rules).unused).toEqual([]);
   });
 
@@ -54,7 +56,7 @@ describe.skipIf(consul === undefined)('Lictor and Consul 1.8.7', () => {
 });
 
 function seeds(): number[] {
-  if (!isSearch) return DEFAULT_SEEDS;
+  if (!isSearch) return [...sampleOf(DEFAULT_SEEDS, 1)];
   const first = Number(process.env['LICTOR_SEED'] ?? 1);
   return Array.from({ length: Number(process.env['LICTOR_ROUNDS'] ?? 1) }, (_, position) => first + position);
 }
