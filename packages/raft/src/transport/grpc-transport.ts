@@ -6,6 +6,7 @@ import type { StoredSnapshot, Transport, TransportHandler } from '../driver/port
 import { decodeFrame, MAX_FRAME_BYTES } from './codec.ts';
 import { Peer } from './peer.ts';
 import { EXCHANGE, METADATA, SNAPSHOT } from './protocol.ts';
+import { widenReceiveWindow } from './receive-window.ts';
 import { receiveSnapshot } from './snapshot-stream.ts';
 
 export type RaftCall = grpc.ServerReadableStream<Buffer, Buffer> | grpc.ServerDuplexStream<Buffer, Buffer>;
@@ -175,6 +176,7 @@ export class GrpcTransport implements Transport {
   }
 
   #track(call: RaftCall, end: () => void): void {
+    widenReceiveWindow(call);
     this.#calls.add(end);
     for (const event of ['close', 'end', 'error', 'cancelled']) call.on(event, () => this.#calls.delete(end));
   }
