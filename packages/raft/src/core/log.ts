@@ -155,7 +155,13 @@ export class RaftLog {
   compact(meta: SnapshotMeta, keepFrom: number): void {
     assertInvariant(meta.index <= this.#committed, `snapshot at ${meta.index} beyond commit ${this.#committed}`);
     if (meta.index > this.#snapshot.index) this.#snapshot = meta;
-    const through = Math.min(keepFrom - 1, this.#snapshot.index, this.#stable);
+    this.evict(Math.min(keepFrom - 1, this.#snapshot.index));
+  }
+
+  /** Drops applied entries through `index` from memory. Unless the snapshot covers them, a follower that needs them needs a newer one. */
+  evict(index: number): void {
+    assertInvariant(index <= this.#committed, `eviction at ${index} beyond commit ${this.#committed}`);
+    const through = Math.min(index, this.#stable);
     if (through <= this.#base.index) return;
     const term = this.termOf(through);
     assertInvariant(term !== undefined, `the term of entry ${through} is unknown`);

@@ -334,6 +334,16 @@ export class Raft {
     this.#state.log.compact(snapshot, keepFrom);
   }
 
+  /**
+   * Frees the memory of applied entries through `index`, apart from those that a follower in contact still needs. For a follower that needs
+   * them later, `shortcutFrom` has to offer a snapshot.
+   */
+  evict(index: number): void {
+    const { log, leadership, options, nowMs } = this.#state;
+    const inContact = [...(leadership?.progress.values() ?? [])].filter(({ heardMs }) => nowMs - heardMs < options.electionTimeoutMs);
+    log.evict(Math.min(index, ...inContact.map(({ match }) => match)));
+  }
+
   /** Describes a snapshot of the state machine at `index`. @throws when that index is compacted away */
   snapshotAt(index: number): SnapshotMeta {
     const { log } = this.#state;

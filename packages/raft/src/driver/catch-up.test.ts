@@ -45,6 +45,33 @@ describe('a follower that returns', () => {
     expect(cluster.network.snapshotsSent).toBe(snapshots);
   });
 
+  it.each([false, true])('gets a new snapshot when its entries have left the memory, with an older snapshot: %s', async (hasOlder) => {
+    const { leader, slow } = await startWithOutage({ snapshotEntries: Infinity, trailingBytes: 40_000 });
+    if (hasOlder) await cluster.node(leader).snapshot();
+    await cluster.until(
+      () =>
+        cluster
+          .node(leader)
+          .status()
+          .peers.some(({ lastContactMs }) => lastContactMs > 5000),
+      'the follower is missed',
+    );
+    for (let round = 0; round < 40; round++) await write(leader, 1, 'c'.repeat(2000));
+    const { firstIndex, lastIndex } = cluster.node(leader).status();
+    expect(lastIndex - firstIndex).toBeLessThan(8);
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.network.snapshotsSent).toBe(1);
+  });
+
+  it('gets the log when the leader has heard from it a moment ago', async () => {
+    const { leader, slow } = await startWithOutage({ snapshotEntries: Infinity, trailingBytes: 40_000 });
+    for (let round = 0; round < 2; round++) await write(leader, 20, 'c'.repeat(2000));
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.network.snapshotsSent).toBe(0);
+  });
+
   it('gets a new snapshot instead of an old one with a long log', async () => {
     const { leader, slow } = await startWithOutage();
     await write(leader, 100);

@@ -82,6 +82,7 @@ export class Engine {
     this.snapshotter = new Snapshotter(options, deps, recovered, {
       metaAt: (at) => this.raft.snapshotAt(at),
       saved: (meta, keepFrom, trims) => this.#compact(meta, keepFrom, trims),
+      evictable: (index) => this.raft.evict(index),
     });
   }
 
@@ -276,7 +277,8 @@ export class Engine {
 
   #shortcutFrom(index: number): SnapshotMeta | undefined {
     const { applied } = this.applier;
-    return this.snapshotter.isShortcut(index, applied) ? this.raft.snapshotAt(applied) : undefined;
+    const isEvicted = Math.max(index, this.snapshotter.latest.index) < this.raft.firstIndex - 1;
+    return isEvicted || this.snapshotter.isShortcut(index, applied) ? this.raft.snapshotAt(applied) : undefined;
   }
 
   /** Returns false after a failure, which the snapshotter has logged. A server that has stopped starts no snapshot. */

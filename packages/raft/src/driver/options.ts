@@ -19,7 +19,10 @@ export interface NodeOptions extends RaftOptions {
   readonly snapshotBytes: number;
   /** The number of entries kept before a snapshot, for followers that are slightly behind. `DEFAULT_NODE_LIMITS` has 10,240. */
   readonly trailingEntries: number;
-  /** The maximum size in bytes of the entries kept before a snapshot. `DEFAULT_NODE_LIMITS` has 64 MiB. */
+  /**
+   * The maximum size in bytes of the entries kept before a snapshot. `DEFAULT_NODE_LIMITS` has 64 MiB. Applied entries that no follower in
+   * contact needs leave the memory sooner: beyond a quarter of this, or of the newest snapshot if that is larger.
+   */
   readonly trailingBytes: number;
   /** The time in ms for which entries are applied before the event loop gets a turn. `DEFAULT_NODE_LIMITS` has 5. */
   readonly applyTurnMs: number;

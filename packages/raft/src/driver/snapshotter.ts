@@ -12,6 +12,8 @@ export interface SnapshotterEvents {
    * previous snapshot, and are to be removed in these steps.
    */
   saved(meta: SnapshotMeta, keepFrom: number, trims: readonly number[]): void;
+  /** Entries through `index` need not stay in memory, although no snapshot covers them yet. */
+  evictable(index: number): void;
 }
 
 interface Mark {
@@ -34,6 +36,7 @@ export class Snapshotter {
   #marks: Mark[] = [];
   #bytes = 0;
   #bytesAtLast = 0;
+  #bytesAtEviction = 0;
   #lastMs: number;
   #latestBytes: number;
   #trimmedThrough: number;
@@ -58,6 +61,7 @@ export class Snapshotter {
     if (last === undefined) return;
     for (const entry of entries) this.#bytes += entryBytes(entry);
     this.#marks.push({ index: last.index, bytes: this.#bytes });
+    this.#offerEviction();
     const { snapshotEntries, snapshotIntervalMs, snapshotBytes } = this.#options;
     const isOld = this.#deps.clock.monotonic() - this.#lastMs >= snapshotIntervalMs;
     const isDue = (isOld && last.index - this.latest.index >= snapshotEntries) || this.#bytes - this.#bytesAtLast >= snapshotBytes;
@@ -106,6 +110,18 @@ export class Snapshotter {
 
   async stop(): Promise<void> {
     await this.#idle();
+  }
+
+  /**
+   * Large entries would fill the memory long before the next snapshot is due. The part that stays grows with the state, because a larger
+   * snapshot is a worse replacement for it.
+   */
+  #offerEviction(): void {
+    const keptBytes = Math.max(this.#options.trailingBytes, this.#latestBytes) / 4;
+    if (this.#hasFailed || this.#bytes - this.#bytesAtEviction < keptBytes / 4) return;
+    this.#bytesAtEviction = this.#bytes;
+    const mark = this.#marks.findLast(({ bytes }) => this.#bytes - bytes > keptBytes);
+    if (mark !== undefined) this.#events.evictable(mark.index);
   }
 
   #start(index: number): Promise<void> {

@@ -50,6 +50,8 @@ const OPTIONS = {
   snapshotEntries: 12,
   snapshotIntervalMs: 0,
   trailingEntries: 4,
+  // With this, entries also leave the memory between two snapshots.
+  trailingBytes: 1024,
 };
 
 /**
