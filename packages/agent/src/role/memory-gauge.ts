@@ -2,6 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { lazyValue } from '@lictor/base';
+import { loadMallocTrim } from '@lictor/base/system';
 import type { MemoryGauge } from '@lictor/server/internal';
 
 const MIB = 1024 * 1024;
@@ -9,6 +11,8 @@ const MIB = 1024 * 1024;
 const YOUNG_BYTES = 96 * MIB;
 /** From this share of the limit on, all resident memory counts as used, because the system ends the process whether or not it is free inside. */
 const RESIDENT_SHARE = 0.95;
+/** The allocator is asked to give memory back when it keeps this much more than it did after the last time. */
+const TRIM_BYTES = 32 * MIB;
 
 /**
  * Measures this process against the limit of V8's heap, and against that of its control group or machine.
@@ -22,6 +26,8 @@ export function systemMemoryGauge(): MemoryGauge {
   let collect: NodeJS.GCFunction | undefined;
   let [resident, peakResident, peakHeld] = [0, 0, 0];
   let limitBytes = machineBytes;
+  const mallocTrim = lazyValue(loadMallocTrim);
+  let leastSlack = Infinity;
   return {
     read: () => {
       const { used_heap_size: heap, heap_size_limit: heapLimit, external_memory: buffers } = getHeapStatistics();
@@ -47,6 +53,14 @@ export function systemMemoryGauge(): MemoryGauge {
       collect();
       // Buffers are freed by another thread, for which the next collection waits.
       collect({ type: 'minor' });
+    },
+    trim: () => {
+      const { total_physical_size: heap, external_memory: buffers } = getHeapStatistics();
+      const slack = resident - heap - buffers;
+      leastSlack = Math.min(leastSlack, slack);
+      if (slack - leastSlack < TRIM_BYTES) return;
+      mallocTrim()();
+      leastSlack = Infinity;
     },
   };
 }

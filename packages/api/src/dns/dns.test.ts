@@ -405,6 +405,12 @@ describe('over real sockets', () => {
     socket.destroy();
   });
 
+  it('answers a client that closes its sending side after the question', async () => {
+    const query = dnsPacket.streamEncode({ type: 'query', id: 9, questions: [{ name: 'external.service.consul', type: 'A' }] });
+    const received = Buffer.concat(await connect(dns.port, '127.0.0.1').end(query).toArray());
+    expect(dnsPacket.streamDecode(received).answers).toHaveLength(2);
+  });
+
   it('asks a recursor for the addresses of a registered host name', async () => {
     const client = createSocket('udp4');
     const reply = new Promise<Buffer>((resolve) => client.once('message', resolve));

@@ -1,6 +1,6 @@
 import type { Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
-import { listenTarget } from '@lictor/base/system';
+import { listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 import { MAX_PENDING, openUdp, type UdpAddress, type UdpPeer } from './udp.ts';
@@ -72,7 +72,9 @@ export class DnsListener {
 
   #startTcp(): Promise<Server> {
     return new Promise((resolve, reject) => {
-      const server = createServer((socket) => this.#serve(socket));
+      const server = createServer({ allowHalfOpen: true }, (socket) =>
+        takesReservedDescriptor(socket) ? socket.destroy() : this.#serve(socket),
+      );
       server.maxConnections = MAX_TCP_CONNECTIONS;
       server.once('error', reject);
       server.listen(listenTarget(this.#listen), () => {
@@ -94,6 +96,7 @@ export class DnsListener {
       this.#connections.delete(socket);
     });
     const peer = socket.remoteAddress ?? '';
+    let answered = Promise.resolve();
     const next = async (): Promise<void> => {
       while (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
         const end = 2 + received.readUInt16BE(0);
@@ -112,8 +115,10 @@ export class DnsListener {
       idle = this.#armIdle(socket);
       received = Buffer.concat([received, chunk]);
       socket.pause();
-      void next();
+      answered = next();
     });
+    // A client that has closed its sending side still gets its answers.
+    socket.on('end', () => void answered.then(() => socket.end()));
   }
 
   #armIdle(socket: Socket): { cancel(): void } {

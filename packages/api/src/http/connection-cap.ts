@@ -1,9 +1,12 @@
 import type { Server, Socket } from 'node:net';
+import { takesReservedDescriptor } from '@lictor/base/system';
 
 const BODY = 'Your IP is issuing too many concurrent connections, please rate limit your calls\n';
 const REFUSAL =
   'HTTP/1.1 429 Too Many Requests\r\nContent-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\n' +
-  `Content-Length: ${BODY.length}\r\nConnection: close\r\n\r\n${BODY}`;
+  `Content-Length: ${BODY.length}\r\nRetry-After: 1\r\nConnection: close\r\n\r\n${BODY}`;
+/** When descriptors run short, an address with more connections than these is refused, so that the last ones go to other callers. */
+const FEW_CONNECTIONS = 8;
 
 /**
  * Limits connections per client address before anything is read from them (CVE-2020-7219). Unix sockets have no address and no limit.
@@ -29,7 +32,8 @@ export class ConnectionCap {
     const count = (this.#counts.get(address) ?? 0) + 1;
     this.#counts.set(address, count);
     socket.once('close', () => this.#release(address));
-    if (limit <= 0 || count <= limit) return;
+    const isShort = count > FEW_CONNECTIONS && takesReservedDescriptor(socket, 2);
+    if (!isShort && (limit <= 0 || count <= limit)) return;
     socket.on('error', () => socket.destroy());
     socket.end(REFUSAL, () => socket.destroy());
   }

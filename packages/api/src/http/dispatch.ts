@@ -2,6 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SliceQueue } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
 import { assert } from '@lictor/protocol/internal';
+import { Admission } from './admission/admission.ts';
+import type { Permit } from './admission/fair-queue.ts';
 import type { BlockingRequests } from './blocking-requests.ts';
 import { createRouteCounters, type RouteCounters } from './catalog-counters.ts';
 import type { ApiDeps } from './deps.ts';
@@ -12,6 +14,7 @@ import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
 import { JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
+import type { LongBody } from './reply/sliced-json.ts';
 import { describeForAudit, type LoggedRequest, RequestLog } from './request-log.ts';
 import { ApiRequest, type RequestScope } from './request/api-request.ts';
 import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
@@ -34,6 +37,7 @@ export class Dispatcher {
   readonly #blocking: BlockingRequests;
   readonly #log: RequestLog;
   readonly #scheduler: ResponseScheduler;
+  readonly #admission: Admission;
   readonly #kept: KeptReplies;
   readonly #counters: ReadonlyMap<Route | undefined, RouteCounters>;
   readonly #nonApi: NonApiDeps;
@@ -45,6 +49,7 @@ export class Dispatcher {
     this.#blocking = blocking;
     this.#log = new RequestLog(deps.logger);
     this.#scheduler = new ResponseScheduler(new SliceQueue(deps.clock));
+    this.#admission = new Admission(deps);
     this.#kept = new KeptReplies(deps);
     this.#counters = createRouteCounters(routes, () => deps.config().nodeName, deps.metrics);
     this.#nonApi = {
@@ -200,7 +205,7 @@ export class Dispatcher {
     try {
       const reply = await this.#replyTo(endpoint, request, settings);
       audited?.complete({ status: String(reply.status) });
-      return reply;
+      return reply.longBody === undefined ? reply : { ...reply, body: await reply.longBody.encode() };
     } catch (thrown) {
       const error = request.refusal ?? LictorError.from(thrown);
       audited?.complete({ status: String(statusOf(error)), error });
@@ -232,6 +237,7 @@ export class Dispatcher {
     const audited = this.#deps.audit?.begin(describeForAudit(request));
     let status = 0;
     let failure: LictorError | undefined;
+    let permit: Permit | undefined;
     try {
       if (audited !== undefined && !isSafeMethod(request.method)) await audited.identified;
       const route = endpoint.routes.get(request.method);
@@ -242,6 +248,10 @@ export class Dispatcher {
         this.#countKept(endpoint, 1);
         if (!responder.isGone) responder.send(confirmed.answer, this.#blocking.isStopping);
         return;
+      }
+      if (route !== undefined && route.method !== 'GET') {
+        const admitting = this.#admission.write(request);
+        permit = admitting instanceof Promise ? await admitting : admitting;
       }
       const recording = isPureRead ? this.#kept.begin(endpoint, request) : undefined;
       const replying = this.#replyTo(endpoint, request, settings, recording);
@@ -254,6 +264,7 @@ export class Dispatcher {
         await sendStream(responder.response, settings.baseHeaders, request, reply, reply.stream);
         return;
       }
+      if (reply.longBody !== undefined) return await this.#sendLong(reply, reply.longBody, request, responder, settings, recording);
       const encoding = encodeReply(settings.baseHeaders, request, reply);
       const answer = encoding instanceof Promise ? await encoding : encoding;
       recording?.keep(answer);
@@ -263,8 +274,30 @@ export class Dispatcher {
       status = statusOf(failure);
       await this.#answerError(failure, request, responder, settings).catch(() => responder.destroy());
     } finally {
+      permit?.release();
       audited?.complete({ status: String(status), error: failure, appliedIndex: request.appliedIndex });
       this.#finish(endpoint, request, startedMs);
+    }
+  }
+
+  async #sendLong(
+    reply: Reply,
+    body: LongBody,
+    request: ApiRequest,
+    responder: Responder,
+    { baseHeaders }: HttpSettings,
+    recording: ReplyRecording | undefined,
+  ): Promise<void> {
+    const permit = await this.#admission.longAnswer(request, body);
+    if (!body.hasBegun) return;
+    try {
+      const answer = await encodeReply(baseHeaders, request, { ...reply, body: await body.encode() });
+      recording?.keep(answer);
+      permit?.resize(answer.body.length);
+      responder.send(answer, this.#blocking.isStopping, permit?.release);
+    } catch (thrown) {
+      permit?.release();
+      throw thrown;
     }
   }
 
@@ -308,7 +341,8 @@ export class Dispatcher {
     const reply = errorReply(error, request);
     const response = responder instanceof NodeResponder ? responder.response : undefined;
     if (responder.isGone || response?.headersSent === true) responder.destroy();
-    else if (error.code === 'too-large' && response?.req.complete === false) refuseUpload(response, baseHeaders, reply);
+    else if ((error.code === 'too-large' || error.code === 'rate-limited') && response?.req.complete === false)
+      refuseUpload(response, baseHeaders, reply);
     else responder.send(await encodeReply(baseHeaders, request, reply), this.#blocking.isStopping);
   }
 }
@@ -320,7 +354,8 @@ function suffixOf({ path }: Endpoint, target: RequestTarget): string {
 function errorReply(error: LictorError, request: ApiRequest): Reply {
   const headers = error instanceof ReplyHeadersError ? error.headers : [];
   if (isAclDenial(error)) return denialReply(error, request, headers);
-  return textReply(statusOf(error), error.message, headers);
+  const status = statusOf(error);
+  return textReply(status, error.message, status === 429 || status === 503 ? [...headers, 'Retry-After', '1'] : headers);
 }
 
 function statusOf(error: LictorError): number {

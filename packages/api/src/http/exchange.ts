@@ -2,6 +2,9 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Answer } from './reply/answer.ts';
 
+/** Longer than the 90 s for which Go clients keep an idle connection, so that they never write to one that is being closed. */
+export const KEEP_ALIVE_TIMEOUT_MS = 120_000;
+
 /** A request that has arrived whole, and that `direct/` has read in place of `node:http`. */
 export interface WholeMessage {
   readonly method: string;
@@ -18,12 +21,16 @@ export type RequestHead = Pick<RequestMessage, 'url' | 'headers'>;
 
 /** The way back to the client of one request. */
 export interface Responder {
+  readonly socket: Socket;
   /** True when the client has left. */
   readonly isGone: boolean;
   /** Calls `listener` once, when the answer is written or the client has left. */
   onEnd(listener: (isAnswered: boolean) => void): void;
-  /** @param isLast closes the connection after this answer */
-  send(answer: Answer, isLast: boolean): void;
+  /**
+   * @param isLast closes the connection after this answer
+   * @param onSent is called when the client has taken the body or has left. With it, a client that stops reading counts as idle.
+   */
+  send(answer: Answer, isLast: boolean, onSent?: () => void): void;
   /** Closes the connection at once. */
   destroy(): void;
 }

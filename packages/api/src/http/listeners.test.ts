@@ -2,14 +2,18 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { get as getSecurely, type RequestOptions } from 'node:https';
-import { createServer } from 'node:net';
+import { connect as connectPlain, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { createTestCa } from '@lictor/pki/testing';
+import type { ServerRpc } from '@lictor/protocol';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
+import { FakeServerRpc, kvHandlers } from '../testing/server-rpc.ts';
 
 let folder: string;
 let running: TestApi | undefined;
@@ -94,6 +98,44 @@ describe('HTTPS', () => {
     );
   });
 });
+
+describe.each(['TCP', 'TLS', 'a Unix socket'] as const)(
+  'a client that closes its sending side of %s (RFC 9112 section 9.6)',
+  (transport) => {
+    const put = 'PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\n1';
+
+    it.each([
+      ['a write', put, 1],
+      ['two pipelined requests', `${put}GET /v1/kv/a HTTP/1.1\r\nHost: h\r\n\r\n`, 2],
+      ['HTTP/1.0', put.replace('1.1', '1.0'), 1],
+      ['a body in chunks', 'PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n1\r\n0\r\n\r\n', 1],
+      ['a plain request and one that is not', `${put}GET /v1/kv/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`, 2],
+    ])('gets its answer to %s', async (_what, requests, answers) => {
+      const ca = await createTestCa({ nowMs: Date.now() - 60_000 });
+      const { certPem, keyPem } = await ca.issue(ca.serviceId('agent'), { dnsNames: ['localhost'], notAfterMs: Date.now() + 3_600_000 });
+      const [certFile, keyFile, socketPath] = [join(folder, 'cert.pem'), join(folder, 'key.pem'), join(folder, 'http.sock')];
+      writeFileSync(certFile, certPem);
+      writeFileSync(keyFile, keyPem, { mode: 0o600 });
+      const store = new FakeServerRpc(kvHandlers());
+      // The server takes some turns of the event loop, in which the end of the client's side arrives.
+      const server: ServerRpc = {
+        call: async (...call) => {
+          for (let turn = 0; turn < 10; turn++) await nextTurn();
+          return store.call(...call);
+        },
+      };
+      const any = { host: '127.0.0.1', port: 0 };
+      const http = { ...createTestConfig().http, certFile, keyFile };
+      running = await startTestApi({ server }, { http, httpListen: [any, { socketPath }], httpsListen: [any] });
+      const socket = {
+        TCP: () => connectPlain(running?.port ?? 0, any.host),
+        TLS: () => connect({ host: any.host, port: running?.api.addresses[2]?.port ?? 0, servername: 'localhost', ca: ca.rootPem }),
+        'a Unix socket': () => connectPlain(socketPath),
+      }[transport]();
+      expect((await text(socket.end(requests))).match(/HTTP\/1\.1 200/g)).toHaveLength(answers);
+    });
+  },
+);
 
 function statusOverTls(options: RequestOptions): Promise<number | undefined | 'refused'> {
   return new Promise((resolve) => {

@@ -7,6 +7,7 @@ import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config
 import { secureContextOptions } from '@lictor/pki/tls';
 import { listenOn } from '../listen/listen.ts';
 import type { HttpsIdentity } from '../contracts/index.ts';
+import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
 
 /** The address that a server is bound to. A configured port of 0 is replaced by the real one. */
 export interface BoundAddress {
@@ -32,8 +33,6 @@ const DEFAULT_MAX_HEADER_BYTES = 65_536;
 /** Limits how long a request may take to arrive, snapshot uploads included. Answers may take longer: blocking queries last 10 minutes. */
 const REQUEST_TIMEOUT_MS = 600_000;
 const HEADERS_TIMEOUT_MS = 30_000;
-/** Longer than the 90 s for which Go clients keep an idle connection, so that they never write to one that is being closed. */
-export const KEEP_ALIVE_TIMEOUT_MS = 120_000;
 
 export async function openListeners(
   config: () => RuntimeConfig,
@@ -120,6 +119,8 @@ function serverOptions(config: RuntimeConfig): ServerOptions {
 
 function configure<S extends HttpServer>(server: S): S {
   server.timeout = 0;
+  // Without this undocumented property, Node drops the answer when the client closes its sending side.
+  Object.assign(server, { httpAllowHalfOpen: true });
   server.maxRequestsPerSocket = 0;
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
     if (!socket.writable || error.code === 'ECONNRESET') {

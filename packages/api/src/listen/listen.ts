@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
 import { joinHostPort, type Logger, messageOf } from '@lictor/base';
-import { listenTarget } from '@lictor/base/system';
+import { listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import type { ListenAddress } from '@lictor/config';
 import { LictorError } from '@lictor/protocol';
 import { setSocketOwner } from './socket-owner.ts';
@@ -10,6 +10,7 @@ import { setSocketOwner } from './socket-owner.ts';
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */
 export async function listenOn(server: Server, address: ListenAddress, logger: Logger): Promise<ListenAddress> {
   if ('socketPath' in address) removeStaleSocket(address.socketPath);
+  server.on('connection', (socket: Socket) => takesReservedDescriptor(socket) && socket.destroy());
   server.listen('socketPath' in address ? { path: address.socketPath } : listenTarget(address));
   await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
   server.on('error', () => undefined);

@@ -2,11 +2,13 @@
 /** The production implementations of the ports. The core packages use the real clock and random source nowhere else. */
 export { writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
+export { takesReservedDescriptor } from './descriptors.ts';
 export { freePort, isPortFree } from './free-ports.ts';
 export { listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { killGroup } from './kill-group.ts';
+export { loadMallocTrim } from './libc.ts';
 export { loadOriginalDestination, type OriginalDestination, type ReadOriginalDestination } from './original-destination.ts';
 export { outputOf } from './program-output.ts';
 export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './profiles.ts';

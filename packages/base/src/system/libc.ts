@@ -58,6 +58,16 @@ export function loadLibc(subject: string): Libc {
   };
 }
 
+/** Returns the call by which glibc's allocator gives free memory back to the system. With another C library it does nothing. */
+export function loadMallocTrim(): () => void {
+  try {
+    const { functions } = loadFfi('Calls of the allocator').dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
+    return () => void functions.malloc_trim(0n);
+  } catch {
+    return () => undefined;
+  }
+}
+
 function loadFfi(subject: string): Ffi {
   const warn = Object.getOwnPropertyDescriptor(process, 'emitWarning');
   // Node warns that the module is experimental. The warning is hidden because an operator can do nothing about it.

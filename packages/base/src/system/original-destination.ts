@@ -1,5 +1,6 @@
 import { isIPv4, type Socket, SocketAddress } from 'node:net';
 import { lazyValue } from '../lazy-value.ts';
+import { descriptorOf } from './descriptors.ts';
 import { type Libc, loadLibc } from './libc.ts';
 
 /** The address that a client has dialled. */
@@ -39,9 +40,8 @@ export function loadOriginalDestination(): ReadOriginalDestination {
 }
 
 function tryRead(calls: Libc, socket: Socket, level: number, address: Buffer): boolean {
-  const handle: { readonly fd?: number } | null | undefined = Reflect.get(socket, '_handle');
   try {
-    calls.getsockopt(handle?.fd ?? -1, level, SO_ORIGINAL_DST, address);
+    calls.getsockopt(descriptorOf(socket), level, SO_ORIGINAL_DST, address);
     return true;
   } catch {
     return false;

@@ -79,6 +79,7 @@ const AGENT_METRICS = [
   ...metrics('counter', ['grpc.client.connection.count', 'grpc.client.request.count'], [{ server_type: 'internal' }]),
   ...metrics('level', ['grpc.client.connections'], [{ server_type: 'internal' }]),
   ...metrics('sample', ['api.http'], []),
+  ...metrics('counter', ['api.admission.delayed', 'api.admission.shed']),
   ...metrics(
     'counter',
     CATALOG_ROUTES.flatMap((route) => [`client.api.${route}`, `client.api.success.${route}`, `client.rpc.error.${route}`]),

@@ -9,6 +9,8 @@ export interface MemoryGauge {
   read(): readonly MemoryReading[];
   /** Collects all garbage, which stops the process for a time that grows with its heap. */
   collect(): void;
+  /** Gives the memory that the allocator has kept back to the system, if that is much. */
+  trim(): void;
 }
 
 type Level = MemoryUsage['level'];

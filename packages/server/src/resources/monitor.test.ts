@@ -12,6 +12,7 @@ beforeEach(async () => {
   heap = { live: 10, garbage: 0, collections: 0 };
   const memory = {
     read: () => [{ kind: 'heap', usedBytes: (heap.live + heap.garbage) * MIB, limitBytes: 100 * MIB } as const],
+    trim: () => undefined,
     collect: () => void Object.assign(heap, { garbage: 0, collections: heap.collections + 1 }),
   };
   server = await createTestServer({ nodeName: 'one', connectEnabled: false }, { memory });

@@ -60,6 +60,7 @@ export class ResourceMonitor implements ResourceGuard {
     if (this.#memory === undefined && this.#deps.measureDisk === undefined) return;
     this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => this.start());
     this.#checkMemory();
+    this.#deps.memory?.trim();
     void this.#checkDisk();
   }
 

@@ -5,6 +5,7 @@ import { WriteBatch } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../testing/http.ts';
 import { sendRaw } from '../../testing/raw-http.ts';
+import { BlockingRequests } from '../blocking-requests.ts';
 import type { Responder } from '../exchange.ts';
 import { Answer } from '../reply/answer.ts';
 import { DirectConnection, type DirectOptions } from './connection.ts';
@@ -83,6 +84,7 @@ describe('a direct connection', () => {
   it('tells a waiting request that its client has left', async () => {
     const ended = Promise.withResolvers<boolean>();
     const { socket, receive } = connect((_message, responder) => {
+      new BlockingRequests().signalFor(responder);
       responder.onEnd(ended.resolve);
       return true;
     });

@@ -2,9 +2,7 @@ import type { Socket } from 'node:net';
 import { isMovable, type WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
-import { MAX_UNREAD_BYTES, type ReadRequest, RequestReader } from './request-reader.ts';
-
-const NOTHING = Buffer.alloc(0);
+import { type ReadRequest, RequestReader } from './request-reader.ts';
 
 export interface DirectOptions {
   readonly maxHeaderBytes: number;
@@ -31,7 +29,6 @@ export class DirectConnection {
   readonly #options: DirectOptions;
   readonly #onGone: () => void;
   readonly #reader: RequestReader;
-  #unread: Buffer = NOTHING;
   /** The request that waits for its answer. */
   #open: DirectResponder | undefined;
   #isServing = false;
@@ -56,7 +53,7 @@ export class DirectConnection {
 
   /** Lets go of the socket, so that it can move to a worker thread. Returns false, without any effect, unless it is between two requests. */
   release(): boolean {
-    const isIdle = this.#open === undefined && this.#unread.length === 0 && this.socket.readableLength === 0;
+    const isIdle = this.#open === undefined && this.socket.readableLength === 0;
     if (this.#streak === 0 || !isIdle || !isMovable(this.socket)) return false;
     this.#leave();
     return true;
@@ -72,27 +69,27 @@ export class DirectConnection {
   }
 
   /** Writes the answer to the open request, and goes on with the next one. */
-  write({ head, body }: Answer, isLast: boolean): void {
+  write({ head, body }: Answer, isLast: boolean, onSent?: () => void): void {
     const socket = this.socket;
     const wholeHead = head + this.#options.lastLines(isLast);
     this.#options.writes.hold(socket);
     if (typeof body === 'string') {
-      socket.write(wholeHead + body);
+      socket.write(wholeHead + body, onSent);
     } else {
       socket.write(wholeHead, 'latin1');
-      socket.write(body);
+      socket.write(body, onSent);
     }
     if (isLast) socket.destroySoon();
     else if (socket.timeout !== this.#options.keepAliveMs) socket.setTimeout(this.#options.keepAliveMs);
     this.#open = undefined;
-    if (!this.#isServing && this.#unread.length > 0) this.#serve(this.#unread);
+    if (!this.#isServing) this.#awaitNext();
   }
 
   readonly #listeners = Object.entries({
-    data: (chunk: Buffer): void => this.#serve(this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk])),
-    drain: (): void => this.#serve(this.#unread),
-    // A client that has stopped sending has left, as for `node:http`.
-    end: (): void => this.socket.destroySoon(),
+    data: (chunk: Buffer): void => this.#serve(chunk),
+    drain: (): void => this.#awaitNext(),
+    // A client that has closed its sending side still gets the answers to its requests (RFC 9112 section 9.6).
+    end: (): void => this.#awaitNext(),
     timeout: (): void => {
       if (this.#open === undefined) this.destroy();
     },
@@ -103,7 +100,10 @@ export class DirectConnection {
     },
   });
 
-  /** Serves requests until one has to wait, for its answer or for a client that does not read. The rest of `bytes` is kept. */
+  /**
+   * Serves requests until one has to wait, for its answer or for a client that does not read. The rest of `bytes` goes back into the socket,
+   * which so stops reading, and does not end before `node:http` has had the chance to take over.
+   */
   #serve(bytes: Buffer): void {
     const socket = this.socket;
     let start = 0;
@@ -117,11 +117,16 @@ export class DirectConnection {
       this.#streak = isPlain && this.#open === undefined ? this.#streak + 1 : 0;
     }
     this.#isServing = false;
-    this.#unread = start === bytes.length || !socket.writable ? NOTHING : bytes.subarray(start);
+    const hasRest = start < bytes.length && socket.writable;
+    if (hasRest) socket.pause().unshift(bytes.subarray(start));
     if (!isPlain) this.#handOver();
-    else if (this.#unread.length > MAX_UNREAD_BYTES) socket.pause();
-    else if (socket.isPaused()) socket.resume();
+    else if (!hasRest) this.#awaitNext();
     if (this.#streak > streakBefore) this.#options.onStreak?.(this, this.#streak, this.#streak - streakBefore);
+  }
+
+  #awaitNext(): void {
+    if (!this.socket.readableEnded) this.socket.resume();
+    else if (this.#open === undefined) this.socket.destroySoon();
   }
 
   #begin({ method, url, headers, body }: ReadRequest): boolean {
@@ -131,7 +136,6 @@ export class DirectConnection {
 
   #handOver(): void {
     this.#leave();
-    this.socket.unshift(this.#unread);
     this.#options.handOver(this.socket);
     this.socket.resume();
   }
@@ -145,26 +149,26 @@ export class DirectConnection {
 }
 
 class DirectResponder implements Responder {
+  readonly socket: Socket;
   readonly #connection: DirectConnection;
-  readonly #socket: Socket;
   #listeners: ((isAnswered: boolean) => void)[] | undefined;
 
   constructor(connection: DirectConnection, socket: Socket) {
     this.#connection = connection;
-    this.#socket = socket;
+    this.socket = socket;
   }
 
   get isGone(): boolean {
-    return !this.#socket.writable;
+    return !this.socket.writable;
   }
 
   onEnd(listener: (isAnswered: boolean) => void): void {
     (this.#listeners ??= []).push(listener);
   }
 
-  send(answer: Answer, isLast: boolean): void {
-    if (this.isGone) return;
-    this.#connection.write(answer, isLast);
+  send(answer: Answer, isLast: boolean, onSent?: () => void): void {
+    if (this.isGone) return onSent?.();
+    this.#connection.write(answer, isLast, onSent);
     this.end(true);
   }
 

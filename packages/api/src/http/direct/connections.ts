@@ -58,6 +58,8 @@ export class DirectConnections {
   }
 
   #add(socket: Socket, options: DirectOptions): DirectConnection {
+    // An HTTPS server would close its side together with the client's.
+    socket.allowHalfOpen = true;
     const connection: DirectConnection = new DirectConnection(socket, options, () => this.#connections.delete(connection));
     this.#connections.add(connection);
     return connection;

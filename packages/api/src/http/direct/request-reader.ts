@@ -4,8 +4,6 @@ import type { WholeMessage } from '../exchange.ts';
 
 /** A longer head is left to `node:http`, which enforces the configured limit. */
 export const MAX_HEAD_BYTES = 8192;
-/** Reading pauses when this many bytes wait behind the request that is being answered. */
-export const MAX_UNREAD_BYTES = 64 * 1024;
 
 const REQUEST_LINE = /^(GET|PUT|POST|DELETE) (\/v1\/[\w\-.~!$&'()*+,;=:@/?%]*) HTTP\/1\.1\r$/;
 const FIELD_LINE = /^([A-Za-z][\dA-Za-z-]*):([\t -~]*)$/;

@@ -5,6 +5,8 @@ import { constants, gzip, gzipSync } from 'node:zlib';
 export const GZIP_MIN_BYTES = 1_400;
 /** Longer bodies are compressed in a worker thread, so that the event loop does not stall. */
 const GZIP_SYNC_MAX_BYTES = 16_384;
+/** Longer bodies are compressed one after the other, because the Raft log needs the same few threads for its writes. */
+const GZIP_PARALLEL_MAX_BYTES = 256 * 1024;
 
 /** True when the header names gzip or `*` with a weight above 0 (RFC 9110 section 12.5.3). */
 export function acceptsGzip(header: string | undefined): boolean {
@@ -22,6 +24,7 @@ export function acceptsGzip(header: string | undefined): boolean {
   return wildcard;
 }
 
+let lastLong: Promise<unknown> = Promise.resolve();
 const compressed = new WeakMap<Buffer, Promise<Buffer> | Buffer>();
 
 /** Compresses a body. A body that several answers share is compressed once, by its identity. */
@@ -37,5 +40,9 @@ export function gzipBody(body: string | Buffer): Promise<Buffer> | Buffer {
 
 function compress(bytes: Buffer): Promise<Buffer> | Buffer {
   const options = { level: constants.Z_BEST_SPEED };
-  return bytes.length <= GZIP_SYNC_MAX_BYTES ? gzipSync(bytes, options) : promisify(gzip)(bytes, options);
+  if (bytes.length <= GZIP_SYNC_MAX_BYTES) return gzipSync(bytes, options);
+  if (bytes.length <= GZIP_PARALLEL_MAX_BYTES) return promisify(gzip)(bytes, options);
+  const result = lastLong.then(() => promisify(gzip)(bytes, { ...options, chunkSize: GZIP_PARALLEL_MAX_BYTES }));
+  lastLong = result.then(() => undefined).catch(() => undefined);
+  return result;
 }

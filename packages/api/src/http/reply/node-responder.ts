@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
-import type { Responder } from '../exchange.ts';
+import { KEEP_ALIVE_TIMEOUT_MS, type Responder } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import type { Answer } from './answer.ts';
 import { acceptsGzip } from './gzip.ts';
@@ -20,6 +21,10 @@ export class NodeResponder implements Responder {
     this.response = response;
   }
 
+  get socket(): Socket {
+    return this.response.req.socket;
+  }
+
   get isGone(): boolean {
     return this.response.destroyed;
   }
@@ -28,7 +33,9 @@ export class NodeResponder implements Responder {
     this.response.once('close', () => listener(this.response.writableFinished));
   }
 
-  send({ status, headers, body }: Answer, isLast: boolean): void {
+  send({ status, headers, body }: Answer, isLast: boolean, onSent?: () => void): void {
+    if (this.isGone) return onSent?.();
+    if (onSent !== undefined) this.response.once('close', onSent).setTimeout(KEEP_ALIVE_TIMEOUT_MS, () => this.destroy());
     if (isLast) this.response.shouldKeepAlive = false;
     this.response.writeHead(status, [...headers]).end(body);
   }

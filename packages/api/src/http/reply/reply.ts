@@ -1,4 +1,5 @@
 import type { QueryMeta } from '@lictor/protocol';
+import { isLongBody, type LongBody } from './sliced-json.ts';
 
 /** Names and values in turn: the flat form that `writeHead` accepts without building an object. */
 export type HeaderList = readonly string[];
@@ -9,6 +10,8 @@ export interface Reply {
   readonly contentType: string;
   readonly headers: HeaderList;
   readonly body: string | Buffer;
+  /** Takes the place of `body`, once the dispatcher has found room to encode it. */
+  readonly longBody?: LongBody;
   readonly stream?: StreamWriter;
 }
 
@@ -49,7 +52,8 @@ export function booleanReply(value: boolean): Reply {
   return value ? TRUE_REPLY : FALSE_REPLY;
 }
 
-export function jsonReply(body: string | Buffer, headers: HeaderList = NO_HEADERS, status = 200): Reply {
+export function jsonReply(body: string | Buffer | LongBody, headers: HeaderList = NO_HEADERS, status = 200): Reply {
+  if (isLongBody(body)) return { status, contentType: JSON_TYPE, headers, body: '', longBody: body };
   return { status, contentType: JSON_TYPE, headers, body };
 }
 

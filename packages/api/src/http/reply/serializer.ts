@@ -1,11 +1,11 @@
 import { encodeJson, toBody } from './encode-json.ts';
-import { encodeList, encodeRecord, encodeTextList } from './sliced-json.ts';
+import { encodeList, encodeRecord, encodeTextList, type LongBody } from './sliced-json.ts';
 
 /** Encodes a value as the API sends it. */
 export type Serializer<T> = (value: T, indent: boolean) => string | Buffer;
 
 /** Encodes a value that may be long, in slices when it is. */
-export type SlicedSerializer<T> = (value: T, indent: boolean) => string | Buffer | Promise<string | Buffer>;
+export type SlicedSerializer<T> = (value: T, indent: boolean) => string | Buffer | Promise<string | Buffer | LongBody>;
 
 interface Encoded<Body> {
   compact?: Body;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeJson } from './encode-json.ts';
-import { encodeList, encodeRecord } from './sliced-json.ts';
+import { encodeList, encodeRecord, type LongBody, wholeBody } from './sliced-json.ts';
 
 const item = fc.record({
   Name: fc.string(),
@@ -22,9 +22,9 @@ describe('long lists and maps', () => {
   it('have the same text in slices as in one step, also with large items', async () => {
     await fc.assert(
       fc.asyncProperty(lists, fc.boolean(), async (items, indent) => {
-        expect((await encodeList(items, (value) => value, indent)).toString()).toBe(encodeJson(items, indent));
+        expect((await wholeBody(encodeList(items, (value) => value, indent))).toString()).toBe(encodeJson(items, indent));
         const record = Object.fromEntries(items.map((value, position) => [`<${position}>${value.Name}`, value]));
-        expect((await encodeRecord(record, indent)).toString()).toBe(encodeJson(record, indent));
+        expect((await wholeBody(encodeRecord(record, indent))).toString()).toBe(encodeJson(record, indent));
       }),
       { numRuns: 40 },
     );
@@ -39,7 +39,7 @@ describe('long lists and maps', () => {
       if (running) setImmediate(count);
     };
     setImmediate(count);
-    await encodeList(items, (value) => value, true);
+    await wholeBody(encodeList(items, (value) => value, true));
     running = false;
     expect(turns).toBeGreaterThan(3);
   });
@@ -47,8 +47,8 @@ describe('long lists and maps', () => {
   it('are written in turns, so that a long one does not delay a short one', async () => {
     const order: string[] = [];
     const list = (length: number): readonly string[] => Array.from({ length }, (_, position) => `instance-${position}`);
-    const long = encodeList(list(500_000), (value) => value, false) as Promise<unknown>;
-    const short = encodeList(list(300), (value) => value, false) as Promise<unknown>;
+    const long = wholeBody(encodeList(list(500_000), (value) => value, false));
+    const short = wholeBody(encodeList(list(300), (value) => value, false));
     await Promise.all([long.then(() => order.push('long')), short.then(() => order.push('short'))]);
     expect(order).toEqual(['short', 'long']);
   });
@@ -57,7 +57,17 @@ describe('long lists and maps', () => {
     const items = Array.from({ length: 200 }, () => 'x'.repeat(100_000));
     const encoded = encodeList(items, (value) => value, false);
     expect(encoded).toBeInstanceOf(Promise);
-    expect((await encoded).toString()).toBe(JSON.stringify(items));
+    expect((await wholeBody(encoded)).toString()).toBe(JSON.stringify(items));
+  });
+
+  it('stop after their beginning, estimate their size, and can begin anew', async () => {
+    const items = Array.from({ length: 200 }, (_, position) => String(position % 10).repeat(100_000));
+    let encoded = 0;
+    const body = (await encodeList(items, (value) => (encoded++, value), false)) as LongBody;
+    expect([encoded, Math.round(body.estimatedBytes / 1e6)]).toEqual([6, 20]);
+    body.dropBeginning();
+    expect((await body.encode()).equals(Buffer.from(JSON.stringify(items)))).toBe(true);
+    expect(body.encode()).toBe(body.encode());
   });
 
   it('are written in one step when they are short', () => {

@@ -41,7 +41,7 @@ export function readBody(
 }
 
 /** Undefined when the body is chunked; 0 when there is none. */
-function announcedLength(message: RequestMessage): number | undefined {
+export function announcedLength(message: RequestMessage): number | undefined {
   const header = message.headers['content-length'];
   if (header !== undefined) return Number(header);
   return message.headers['transfer-encoding'] === undefined ? 0 : undefined;

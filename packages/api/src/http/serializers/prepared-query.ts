@@ -1,7 +1,7 @@
 import { type CheckServiceNode, type PreparedQuery, type PreparedQueryResult, type QueryMeta, schema } from '@lictor/protocol';
 import { preparedQueryDefinition } from '@lictor/protocol/internal';
 import { encodeJson, toBody } from '../reply/encode-json.ts';
-import { type Body, encodeList } from '../reply/sliced-json.ts';
+import { type Body, encodeList, wholeBody } from '../reply/sliced-json.ts';
 import { type SlicedSerializer, sharedListSerializer } from '../reply/serializer.ts';
 import { txnServiceJson } from './catalog.ts';
 import { checkJson } from './check.ts';
@@ -18,7 +18,7 @@ export function explanationJson(query: PreparedQuery, meta: QueryMeta): object {
 /** Encodes the result of an execution: many instances in slices, and the single fields around them. */
 export async function encodeExecution(result: PreparedQueryResult, meta: QueryMeta, indent: boolean): Promise<Body> {
   const { DNS, Datacenter, PeerName, Failovers } = result;
-  const nodes = await encodeList(result.Nodes, instanceJson, indent);
+  const nodes = await wholeBody(encodeList(result.Nodes, instanceJson, indent));
   const before = encodeJson({ Service: result.Service }, indent);
   const after = encodeJson({ DNS: { TTL: DNS.TTL }, Datacenter, PeerName, Failovers, ...metaJson(meta) }, indent);
   // The instances go between the two objects, so the first loses its closing brace and the second its opening one.

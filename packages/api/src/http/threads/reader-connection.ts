@@ -2,12 +2,14 @@ import type { Socket } from 'node:net';
 import { hasAt } from '@lictor/base';
 import { detachSocket } from '@lictor/base/system';
 import type { Copies, CopyLookup } from '../../threads/copies.ts';
-import { END_OF_HEAD, MAX_HEAD_BYTES, MAX_UNREAD_BYTES } from '../direct/request-reader.ts';
+import { END_OF_HEAD, MAX_HEAD_BYTES } from '../direct/request-reader.ts';
 import type { HttpCopy, Returned } from './messages.ts';
 
 /** These limit what one connection adds to a round, and what it writes before it waits for its client. */
 const MAX_REQUESTS = 128;
 const MAX_WRITE_BYTES = 256 * 1024;
+/** Reading pauses when this many bytes wait behind the requests that are being answered. */
+const MAX_UNREAD_BYTES = 64 * 1024;
 const GET = Buffer.from('GET ');
 const NOTHING = Buffer.alloc(0);
 

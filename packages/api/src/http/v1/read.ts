@@ -3,7 +3,8 @@ import type { CatalogFilter, ReadMethod, ServiceQuery } from '@lictor/protocol/i
 import type { CacheRequest, CacheResult, CacheType } from '../../contracts/index.ts';
 import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { ReplyHeadersError } from '../errors.ts';
-import { catalogMetaHeaders, type Reply } from '../reply/reply.ts';
+import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';
+import type { Body, LongBody } from '../reply/sliced-json.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { cacheOptions, parseReadParameters, type ReadParameters, toCallOptions } from '../request/read-options.ts';
 
@@ -34,8 +35,8 @@ export function cacheHeaders(result: Pick<CacheResult<CacheType>, 'hit' | 'ageMs
   return result.hit ? ['X-Cache', 'HIT', 'Age', String(Math.round(result.ageMs / 1_000))] : ['X-Cache', 'MISS'];
 }
 
-export function catalogReply<Value>(result: ReadResult<Value>, body: string | Buffer): Reply {
-  return { status: 200, contentType: 'application/json', headers: [...catalogMetaHeaders(result.meta), ...result.cacheHeaders], body };
+export function catalogReply<Value>(result: ReadResult<Value>, body: Body | LongBody): Reply {
+  return jsonReply(body, [...catalogMetaHeaders(result.meta), ...result.cacheHeaders]);
 }
 
 const FAILED_META = [

@@ -1,0 +1,72 @@
+import { type Clock, LictorError, type Metrics } from '@lictor/protocol';
+import type { LongBody } from '../reply/sliced-json.ts';
+import type { ApiRequest } from '../request/api-request.ts';
+import { announcedLength } from '../request/body.ts';
+import { FairQueue, type FairQueueLimits, type Permit } from './fair-queue.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const WAITING = { waitMs: 30_000, maxWaitingPerCaller: 20_000 };
+
+/** A write waits in Raft behind all that were admitted before it, so these limits decide how long a quiet caller waits in a storm. */
+const WRITES: FairQueueLimits = { ...WAITING, sharedBytes: 4 * MIB, maxBytes: 8 * MIB, smallBytes: 64 * KIB, holdMs: 1000 };
+/** An answer holds its memory until the client has read it, or has been idle for so long that its connection is closed. */
+const LONG_ANSWERS: FairQueueLimits = { ...WAITING, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
+
+/** The work of a write apart from its body, as the bytes that cost as much. */
+const WRITE_BYTES = 8 * KIB;
+/** The size that is assumed for a body in chunks. */
+const CHUNKED_BYTES = 128 * KIB;
+
+/** Sessions and checks expire unless these writes arrive, connections wait for their authorisation, and operators repair a cluster by them. */
+const FIRST = /^\/v1\/(?:session\/renew\/|agent\/check\/(?:pass|warn|fail|update)\/|agent\/connect\/|connect\/ca\/|operator\/|snapshot$)/;
+
+/** Makes a caller that asks for too much wait, and no other. A caller is an address with a token. */
+export class Admission {
+  readonly #writes: FairQueue;
+  readonly #longAnswers: FairQueue;
+  readonly #metrics: Metrics;
+
+  constructor({ clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics }) {
+    this.#writes = new FairQueue(WRITES, clock);
+    this.#longAnswers = new FairQueue(LONG_ANSWERS, clock);
+    this.#metrics = metrics;
+  }
+
+  /**
+   * Admits a write before its body is read. Returns undefined for one that never waits.
+   * @throws LictorError `rate-limited`
+   */
+  write(request: ApiRequest): Permit | Promise<Permit> | undefined {
+    if (FIRST.test(request.target.path)) return undefined;
+    // A body above the limit of its route is refused unread, so its announced length must not take all the room.
+    const bodyBytes = Math.min(announcedLength(request.message) ?? CHUNKED_BYTES, WRITES.sharedBytes);
+    return this.#admit(this.#writes, 'writes', request, WRITE_BYTES + bodyBytes);
+  }
+
+  /**
+   * Begins to encode a long answer when there is room for it. Nothing is encoded for a client that has left. Resolves with undefined when
+   * the encoding has begun for another request, whose bytes this one shares.
+   * @throws LictorError `rate-limited`
+   */
+  async longAnswer(request: ApiRequest, body: LongBody): Promise<Permit | undefined> {
+    if (body.hasBegun) return undefined;
+    const admitted = this.#admit(this.#longAnswers, 'long answers', request, body.estimatedBytes);
+    if (admitted instanceof Promise) body.dropBeginning();
+    const permit = admitted instanceof Promise ? await admitted : admitted;
+    if (request.message.socket.destroyed) permit.release();
+    else body.encode().catch(() => undefined);
+    return permit;
+  }
+
+  #admit(queue: FairQueue, what: string, { message, token }: ApiRequest, bytes: number): Permit | Promise<Permit> {
+    const admitted = queue.admit(`${message.socket.remoteAddress} ${token.reveal()}`, bytes);
+    if (!(admitted instanceof Promise)) return admitted;
+    this.#metrics.incrCounter('api.admission.delayed');
+    return admitted.then((permit) => {
+      if (permit !== undefined) return permit;
+      this.#metrics.incrCounter('api.admission.shed');
+      throw new LictorError('rate-limited', `too many ${what} are in progress, try again later`);
+    });
+  }
+}
