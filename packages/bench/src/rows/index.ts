@@ -16,6 +16,7 @@ import { sdkRows } from './sdk.ts';
 import { sidecarThreadRows } from './sidecar-threads.ts';
 import { builtInSidecarRows, sidecarRows } from './sidecars.ts';
 import { snapshotRows } from './snapshot.ts';
+import { stormRows } from './storms.ts';
 import { threadRows } from './threads.ts';
 import { watcherRows } from './watchers.ts';
 
@@ -49,4 +50,4 @@ export const FURTHER_ROWS: readonly Row[] = [
 ];
 
 /** Rows that take minutes, and only run when they are named. */
-export const LONG_ROWS: readonly Row[] = raftRestartRows;
+export const LONG_ROWS: readonly Row[] = [...raftRestartRows, ...stormRows];
