@@ -29,3 +29,14 @@ export function longestBackoffMs({ firstMs, maxMs, growth }: Backoff, failures: 
   const factor = growth === 'square' ? attempt * attempt : 2 ** Math.min(attempt - 1, 64);
   return Math.min(firstMs * factor, maxMs);
 }
+
+/**
+ * Returns the pause that an answer with the status 429 or 5xx asks for in `Retry-After`, as seconds or a date (RFC 9110, section 10.2.3).
+ * @returns undefined when the answer is final
+ */
+export function retryAfterMs(status: number, header: string | undefined, nowMs: number): number | undefined {
+  if (header === undefined || (status !== 429 && status < 500)) return undefined;
+  if (/^\d+$/.test(header)) return Number(header) * 1000;
+  const atMs = header.endsWith(' GMT') ? Date.parse(header) : Number.NaN;
+  return Number.isNaN(atMs) ? undefined : Math.max(0, atMs - nowMs);
+}

@@ -20,5 +20,6 @@ export { WriteBatch } from './write-batch.ts';
 export { SliceQueue, type TurnBudget, turnBudgetOf } from './time-slicer.ts';
 export { attachSocket, canMoveSockets, type DetachedSocket, detachSocket, isMovable } from './threads/move-socket.ts';
 export { systemThreads, type ThreadData } from './threads/system-threads.ts';
+export { hasThreadEnded, ownThreadId } from './threads/thread-id.ts';
 export { THREAD_CALM_MS, THREAD_RESTART_MS, THREAD_SAMPLE_MS, ThreadPool, type ThreadWork } from './threads/thread-pool.ts';
 export type { Thread, ThreadCount, Threads } from './threads/threads.ts';

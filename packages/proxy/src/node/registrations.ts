@@ -1,3 +1,4 @@
+import { oneAtATime } from '@lictor/base';
 import { representedBy } from '@lictor/mesh/internal';
 import { decode, type NodeService, type Secret } from '@lictor/protocol';
 import { connectProxyConfig, isSameName } from '@lictor/protocol/internal';
@@ -73,13 +74,4 @@ export function reasonToLeave(listed: ListedProxy, except: readonly string[]): s
   // A proxy with `-register` keeps all of this in its flags, and serves its registration itself.
   const hasApplication = proxy.LocalServicePort !== 0 || proxy.LocalServiceSocketPath !== '' || (proxy.LocalServicePorts ?? []).length > 0;
   return hasApplication || proxy.Upstreams.length > 0 ? undefined : 'it has neither a local service nor upstreams';
-}
-
-function oneAtATime(): <T>(call: () => Promise<T>) => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
-  return (call) => {
-    const result = last.then(call);
-    last = result.catch(() => undefined);
-    return result;
-  };
 }

@@ -1,6 +1,7 @@
+import { retryAfterMs } from '@lictor/base';
 import { type Clock, LictorError, sleep } from '@lictor/protocol';
 import { MAX_OUTBOUND_REQUESTS } from './outbound.ts';
-import type { Outbound, OutboundResponse } from './verifier.ts';
+import type { Outbound } from './verifier.ts';
 
 /** The number of retries that Kubernetes' own client, client-go, makes. */
 export const MAX_RETRIES = 10;
@@ -24,19 +25,10 @@ export function obeyRetryAfter(outbound: Pick<Outbound, 'send'>, clock: Clock): 
       const endMs = clock.monotonic() + RETRY_PERIOD_MS;
       for (let retries = 0; ; retries++) {
         const response = await outbound.send(request);
-        const delayMs = requestedDelayMs(response, clock.now());
+        const delayMs = retryAfterMs(response.status, response.headers['retry-after'], clock.now());
         if (delayMs === undefined || retries >= MAX_RETRIES || clock.monotonic() + delayMs > endMs) return response;
         await pause(delayMs, request.signal);
       }
     },
   };
-}
-
-/** The header has a number of seconds or a date (RFC 9110, section 10.2.3). Undefined when the answer is final. */
-function requestedDelayMs({ status, headers }: OutboundResponse, nowMs: number): number | undefined {
-  if (status !== 429 && status < 500) return undefined;
-  const value = headers['retry-after'] ?? '';
-  if (/^\d+$/.test(value)) return Number(value) * 1000;
-  const atMs = value.endsWith(' GMT') ? Date.parse(value) : Number.NaN;
-  return Number.isNaN(atMs) ? undefined : Math.max(0, atMs - nowMs);
 }

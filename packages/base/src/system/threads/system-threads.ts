@@ -32,12 +32,14 @@ export interface SystemThreadsOptions {
   readonly program: string;
   /** The value of `LICTOR_THREADS`. */
   readonly setting: string | undefined;
+  /** The most threads without that setting, if there are as many cores. Default: 8. */
+  readonly defaultMax?: number | undefined;
   readonly limits?: ResourceLimits | undefined;
 }
 
 /** Returns Node's worker threads, or undefined when the process is to have none or cannot move sockets to them. @throws Error for a bad setting */
 export function systemThreads(options: SystemThreadsOptions): Threads | undefined {
-  const count = parseThreadCount(options.setting, availableParallelism());
+  const count = parseThreadCount(options.setting, Math.min(availableParallelism(), options.defaultMax ?? Infinity));
   if (count.max === 1 || !canMoveSockets()) return undefined;
   return {
     count,

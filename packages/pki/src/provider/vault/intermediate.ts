@@ -1,3 +1,4 @@
+import { oneAtATime } from '@lictor/base';
 import type { Clock, Logger } from '@lictor/protocol';
 import { type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
 import { PkiError } from '../../errors.ts';
@@ -34,7 +35,7 @@ export class Intermediate {
   /** The default issuer of another root or trust domain, which becomes the default again if this instance is removed. */
   #displaced: Issuer | undefined;
   #isRemoved = false;
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
 
   constructor(options: IntermediateOptions) {
     this.#options = options;
@@ -71,12 +72,10 @@ export class Intermediate {
   }
 
   #change<Value>(run: () => Promise<Value>): Promise<Value> {
-    const result = this.#changes.then(() => {
+    return this.#inTurn(() => {
       if (this.#isRemoved) throw new PkiError('not-initialized', 'provider not initialized');
       return run();
     });
-    this.#changes = result.catch(() => undefined);
-    return result;
   }
 
   async #findOrCreate(signal: AbortSignal | undefined): Promise<Issuer> {

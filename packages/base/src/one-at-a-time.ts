@@ -1,0 +1,11 @@
+/** Runs a task when the earlier ones have ended, with or without success. */
+export type InTurn = <Value>(task: () => Promise<Value>) => Promise<Value>;
+
+export function oneAtATime(): InTurn {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}
