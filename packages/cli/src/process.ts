@@ -4,6 +4,7 @@ import { type Command, describeError } from './framework/command.ts';
 import { dispatch } from './framework/dispatch.ts';
 import { EXIT } from './framework/exit-codes.ts';
 import { type Io, type Output, print } from './framework/io.ts';
+import { surviveShortages } from './framework/uncaught.ts';
 
 /** The interval of a timer that keeps the process alive: the SDK's timers do not, and a command that only waits must not end. */
 const KEEP_ALIVE_MS = 2 ** 31 - 1;
@@ -37,6 +38,7 @@ export async function main(onStarted?: () => void): Promise<never> {
   const keepAlive = setInterval(() => undefined, KEEP_ALIVE_MS);
   const exitCode = await runCommandLine(process.argv.slice(2), processIo(signal, onStarted), (command) => {
     running = command;
+    if (command.outlives !== undefined) surviveShortages(outputTo(process.stderr));
     if (command.handlesSignals) stopOnSignals(stop, command.handlesHangup || ignoresHangup ? ['SIGINT', 'SIGTERM'] : STOP_SIGNALS);
   });
   clearInterval(keepAlive);
@@ -69,9 +71,9 @@ function withoutRepeats(listener: (signal: NodeJS.Signals) => void): (signal: No
   };
 }
 
-/** True when the command continues after its output was closed. EIO is the error of a closed terminal, EPIPE that of a pipe. */
+/** True when the command continues after its output has failed. EPIPE means a closed pipe, EIO a closed terminal, and ENOSPC a full disk. */
 function outlives({ outlives: kept }: Command, code: string | undefined): boolean {
-  return kept === 'any reader' || (kept === 'its terminal' && code === 'EIO');
+  return kept === 'any reader' || (kept === 'its terminal' && code !== 'EPIPE');
 }
 
 /**

@@ -34,6 +34,8 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, P
   const server = tls === undefined ? createServer(REQUEST_LIMITS, respond) : createTlsServer({ ...tls, ...REQUEST_LIMITS }, respond);
   server.maxConnections = MAX_CONNECTIONS;
   await once(server.listen(address.port, address.host), 'listening');
+  // A later error is a failed accept, which the client notices.
+  server.on('error', () => undefined);
   return () => server.close().closeAllConnections();
 }
 

@@ -85,13 +85,14 @@ function askUdp(request: Buffer, { host, port }: Endpoint, timeoutMs: number, cl
     };
     const timer = clock.setTimer(timeoutMs, () => finish());
     socket.on('error', () => finish());
-    // A connected socket receives datagrams from this peer only.
-    socket.connect(port, host, () => {
+    // A connected socket receives datagrams from this peer only. A callback of `connect` would also be called after a failure.
+    socket.once('connect', () => {
       socket.on('message', (message) => {
         if (isAnswerTo(request, message)) finish(message);
       });
       socket.send(request);
     });
+    socket.connect(port, host);
   });
 }
 

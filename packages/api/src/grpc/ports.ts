@@ -37,7 +37,10 @@ export async function openGrpcPorts(deps: GrpcPortsDeps, load: () => Promise<Con
   let loading: Promise<ConnectionServer | void> | undefined;
 
   const accept = (socket: Socket): void => {
-    loading ??= load().catch((error: unknown) => logger.error('the gRPC services cannot start', { error }));
+    loading ??= load().catch((error: unknown) => {
+      loading = undefined;
+      logger.error('the gRPC services cannot start', { error });
+    });
     void loading.then((server) => (server && !socket.destroyed ? server.accept(socket) : socket.destroy()));
   };
   const report = (): void => metrics.setGauge('grpc.server.connections', sockets.size, { server_type: 'external' });

@@ -1,8 +1,9 @@
+import { lazyPromise } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { GrpcSettings } from '@lictor/config';
 import { NO_TOKEN } from '@lictor/protocol';
 import type { GrpcServices } from './call.ts';
-import type { GrpcServer, GrpcServerDeps } from './server.ts';
+import type { GrpcServerDeps } from './server.ts';
 import type { SniService } from './tls-port.ts';
 
 export interface SniServiceOptions extends Pick<SniService, 'secureContextFor'> {
@@ -24,12 +25,13 @@ export function createSniService(options: SniServiceOptions, deps: Pick<GrpcServ
     'grpc.max_connection_idle_ms': IDLE_TIMEOUT_MS,
   };
   const serverDeps = { ...deps, limits, slices: new SliceQueue(deps.clock), defaultToken: () => NO_TOKEN };
-  let loading: Promise<GrpcServer> | undefined;
+  const load = lazyPromise(async () => new (await import('./server.ts')).GrpcServer(options.services, options.settings, serverDeps));
   return {
     secureContextFor: options.secureContextFor,
     accept: (socket) => {
-      loading ??= import('./server.ts').then((loaded) => new loaded.GrpcServer(options.services, options.settings, serverDeps));
-      loading.then((server) => socket.destroyed || server.accept(socket)).catch(() => socket.destroy());
+      load()
+        .then((server) => socket.destroyed || server.accept(socket))
+        .catch(() => socket.destroy());
     },
   };
 }

@@ -17,7 +17,7 @@ export interface Command {
   readonly handlesHangup?: boolean;
   /**
    * Keeps the command running when its output is closed: by a closed terminal only (`its terminal`), or also by the end of a pipe (`any
-   * reader`). When absent, the command stops in both cases.
+   * reader`). When absent, the command stops in both cases. Either value also keeps it running through a full disk and other shortages.
    */
   readonly outlives?: 'its terminal' | 'any reader';
   /** True for a command that only has subcommands: it prints its help and fails. */

@@ -46,8 +46,8 @@ export class HostMetrics {
   /** Resolves after the first report. The next one is planned only then, so a disk that hangs does not collect waiting calls. */
   async start(): Promise<void> {
     const { clock, logger } = this.#deps;
-    this.#set('host', { uptime: Math.floor(uptime()) });
-    for (const outcome of await Promise.allSettled([this.#reportMemory(), this.#reportProcessors(), this.#reportDisk()])) {
+    const reports = [this.#reportUptime(), this.#reportMemory(), this.#reportProcessors(), this.#reportDisk()];
+    for (const outcome of await Promise.allSettled(reports)) {
       if (outcome.status === 'rejected') logger.debug('a figure of the host cannot be read', { error: messageOf(outcome.reason) });
     }
     if (!this.#isStopped) this.#timer = clock.setTimer(REPORT_MS, () => void this.start());
@@ -56,6 +56,10 @@ export class HostMetrics {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+  }
+
+  async #reportUptime(): Promise<void> {
+    this.#set('host', { uptime: Math.floor(uptime()) });
   }
 
   async #reportMemory(): Promise<void> {

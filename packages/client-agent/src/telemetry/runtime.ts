@@ -1,6 +1,6 @@
 import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
-import { doneWithin } from '@lictor/base';
+import { doneWithin, isShortage } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { API_VERSION, type Clock, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
 import { listKnownMetrics } from './catalog.ts';
@@ -44,13 +44,10 @@ export class RuntimeMetrics {
   }
 
   #report(): void {
-    const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
+    this.#timer = this.#clock.setTimer(REPORT_MS, () => this.#report());
+    this.#reportMemory();
     this.#metrics.setGauge('version', 1, VERSION_LABELS);
     this.#metrics.setGauge('runtime.total_gc_pause_ns', Math.round(this.#gcPauseMs * NS_PER_MS));
-    this.#metrics.setGauge('runtime.alloc_bytes', heapUsed);
-    this.#metrics.setGauge('runtime.sys_bytes', heapTotal);
-    this.#metrics.setGauge('runtime.external_bytes', external);
-    this.#metrics.setGauge('runtime.resident_bytes', rss);
     const cpu = process.cpuUsage(this.#lastCpu);
     this.#lastCpu = process.cpuUsage();
     const usedMs = (cpu.user + cpu.system) / 1_000;
@@ -61,7 +58,19 @@ export class RuntimeMetrics {
       this.#metrics.setGauge('runtime.event_loop_delay.max', this.#delay.max / NS_PER_MS);
     }
     this.#delay.reset();
-    this.#timer = this.#clock.setTimer(REPORT_MS, () => this.#report());
+  }
+
+  /** Node opens a file for these figures, so they keep their last values at the limit of open files. */
+  #reportMemory(): void {
+    try {
+      const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
+      this.#metrics.setGauge('runtime.alloc_bytes', heapUsed);
+      this.#metrics.setGauge('runtime.sys_bytes', heapTotal);
+      this.#metrics.setGauge('runtime.external_bytes', external);
+      this.#metrics.setGauge('runtime.resident_bytes', rss);
+    } catch (error) {
+      if (!isShortage(error)) throw error;
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { isShortage } from '@lictor/base';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -72,10 +73,12 @@ function readKeychain(): readonly string[] {
   return 'getCACertificates' in tls ? tls.getCACertificates('system') : [];
 }
 
+/** @throws a shortage, because the callers keep the result, and would never trust the CAs that were left out */
 function attempt<T>(read: () => T): T | undefined {
   try {
     return read();
-  } catch {
+  } catch (error) {
+    if (isShortage(error)) throw error;
     return undefined;
   }
 }

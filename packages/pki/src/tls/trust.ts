@@ -1,4 +1,5 @@
 import type { SecureContext } from 'node:tls';
+import { lazyPromise } from '@lictor/base';
 import { SliceQueue, systemClock } from '@lictor/base/system';
 import { Secret } from '@lictor/protocol';
 import { readMachineCas, readMachineCasNow } from './machine-cas.ts';
@@ -40,7 +41,7 @@ export interface OutgoingTlsOptions extends ServerIdentity {
 export class Trust {
   readonly #settings: TrustSettings;
   #context: SecureContext | undefined;
-  #machineCas: Promise<readonly string[] | undefined> | undefined;
+  readonly #machineCas = lazyPromise(() => new SliceQueue(systemClock).run(readMachineCas()));
 
   constructor(settings: TrustSettings = {}) {
     this.#settings = settings;
@@ -60,7 +61,7 @@ export class Trust {
   async loadOptionsFor(host: string): Promise<OutgoingTlsOptions> {
     if (this.#context === undefined && this.#usesMachineCas) {
       // A CA store has hundreds of files.
-      const caPems = await (this.#machineCas ??= new SliceQueue(systemClock).run(readMachineCas()));
+      const caPems = await this.#machineCas();
       this.#context ??= this.#build(caPems);
     }
     return this.optionsFor(host);

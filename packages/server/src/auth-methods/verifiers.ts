@@ -1,3 +1,4 @@
+import { lazyPromise } from '@lictor/base';
 import type { AclAuthMethod } from '@lictor/protocol';
 import { createOutbound } from './outbound.ts';
 import { systemNetwork } from './system-network.ts';
@@ -18,7 +19,7 @@ export type VerifierOf = (method: AclAuthMethod) => Promise<Verifier>;
 
 /** Keeps one verifier for each row, so cached keys and pending logins end when their method is changed or deleted. */
 export function createVerifiers(allowedHosts: readonly string[], { clock, random, logger }: Omit<VerifierDeps, 'outbound'>): VerifierOf {
-  const verifiers = new WeakMap<AclAuthMethod, Promise<Verifier>>();
+  const verifiers = new WeakMap<AclAuthMethod, () => Promise<Verifier>>();
   const create: VerifierOf = async ({ Name, Type, Config }) => {
     const load = TYPES.get(Type) ?? refuse(`Type should be one of: [${[...TYPES.keys()].join(' ')}]`);
     // Each method has its own limit of requests, so that a slow provider does not keep the users of others out.
@@ -26,8 +27,8 @@ export function createVerifiers(allowedHosts: readonly string[], { clock, random
     return (await load())(Config, { clock, random, outbound, logger: logger.with({ auth_method: Name }) });
   };
   return (method) => {
-    const verifier = verifiers.get(method) ?? create(method);
+    const verifier = verifiers.get(method) ?? lazyPromise(() => create(method));
     verifiers.set(method, verifier);
-    return verifier;
+    return verifier();
   };
 }

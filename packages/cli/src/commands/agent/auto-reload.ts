@@ -20,14 +20,16 @@ export function autoReload({ configPaths }: LoadRequest, agent: Agent, clock: Cl
   };
   let known = describeFiles(paths());
   let timer: Timer;
-  const check = (): void => {
+  const reloadIfChanged = async (): Promise<void> => {
     const current = describeFiles(paths());
-    if (current !== known) {
-      known = current;
-      logger.debug('auto-reload config triggered');
-      agent.lifecycle.reload().catch((error: unknown) => logger.error('error loading config', { error: LictorError.from(error).message }));
-    }
+    if (current === known) return;
+    known = current;
+    logger.debug('auto-reload config triggered');
+    await agent.lifecycle.reload();
+  };
+  const check = (): void => {
     timer = clock.setTimer(INTERVAL_MS, check);
+    reloadIfChanged().catch((error: unknown) => logger.error('error loading config', { error: LictorError.from(error).message }));
   };
   timer = clock.setTimer(INTERVAL_MS, check);
   return () => timer.cancel();

@@ -21,6 +21,7 @@ Usage: {program} kubernetes controller -settings FILE [options]
     'webhook-addr': stringFlag('Serve the webhooks and /ready at this address. Default: :8443.', ':8443', 'address'),
   },
   handlesSignals: true,
+  outlives: 'any reader',
   run: ({ flags, io, client }) =>
     withErrorPrefix('Error running the controller', async () => {
       const webhookAddress = parseHostPort(flags['webhook-addr']);

@@ -40,6 +40,12 @@ describe('UDP checks', () => {
     expect((await createUdpProbe(probeContext({ udp: target, interval: '1s', timeout: '5s' }))(NEVER)).status).toBe('passing');
   });
 
+  it.runIf(process.platform === 'linux')('are critical when the socket cannot be connected', async () => {
+    // The system refuses the broadcast address of the loopback network, and sends nothing.
+    const result = await createUdpProbe(probeContext({ udp: '127.255.255.255:9', interval: '1s', timeout: '2s' }))(NEVER);
+    expect(result.status).toBe('critical');
+  });
+
   it('are critical when the host refuses', async () => {
     const { socket, target } = await bind();
     await new Promise<void>((resolve) => socket.close(() => resolve()));

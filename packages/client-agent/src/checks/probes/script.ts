@@ -36,9 +36,11 @@ export function createScriptProbe(context: ProbeContext): Probe {
 function run(command: string, args: readonly string[], output: OutputBuffer, signal: AbortSignal): Promise<number | null> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    child.once('error', reject);
+    // A program that could not be started has no pipes at the limit of open files.
+    if (child.pid === undefined) return;
     child.stdout.on('data', (chunk: Buffer) => output.write(chunk));
     child.stderr.on('data', (chunk: Buffer) => output.write(chunk));
-    child.once('error', reject);
     const kill = (): void => killGroup(child.pid);
     signal.addEventListener('abort', kill, { once: true });
     // The event is `exit` instead of `close`, because a grandchild that holds the pipes open must not delay the check's end.

@@ -27,7 +27,8 @@ export function createUdpProbe(context: ProbeContext): Probe {
         socket.on('error', reject);
         socket.once('message', () => resolve());
         deadline.signal.addEventListener('abort', () => resolve(), { once: true });
-        socket.connect(address.port, host, () => socket.send(new Uint8Array(0)));
+        // A callback of `connect` would also be called after a failure, when `send` throws.
+        socket.once('connect', () => socket.send(new Uint8Array(0))).connect(address.port, host);
       });
       return { status: 'passing', output: `UDP connect ${target}: Success` };
     } catch (error) {

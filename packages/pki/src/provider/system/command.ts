@@ -31,8 +31,9 @@ async function run([program = '', ...args]: readonly string[], input: string, si
     ]);
     return { exit: child.exitCode ?? child.signalCode ?? '', stdout: stdout.toString(), stderr };
   } catch (error) {
-    child.stdout.destroy();
-    child.stderr.destroy();
+    // A program that could not be started has no pipes at the limit of open files.
+    child.stdout?.destroy();
+    child.stderr?.destroy();
     killGroup(child.pid);
     signal?.throwIfAborted();
     throw error;

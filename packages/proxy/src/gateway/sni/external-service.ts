@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { joinHostPort, messageOf } from '@lictor/base';
+import { isShortage, joinHostPort, messageOf } from '@lictor/base';
 import { isHttpLike, usesHttp2 } from '@lictor/mesh/internal';
 import { Trust } from '@lictor/pki/internal';
 import { Secret } from '@lictor/protocol';
@@ -43,14 +43,16 @@ export class ExternalService implements ApplicationTarget {
     // limit.
     const Endpoints = service.Endpoints.filter(({ Host }) => Host === (this.authority ?? Host));
     this.address = Endpoints.map(({ Host, Port }) => joinHostPort(Host, Port)).join();
+    const revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
     try {
       this.#tls = originatedTls(service);
     } catch (error) {
-      this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${messageOf(error)}`);
+      // A shortage says nothing about the files, and the next update may be hours away.
+      const keepsLastRead = isShortage(error) && revision === this.#revision;
+      if (!keepsLastRead) this.#tls = new Error(`the TLS files of ${service.Service} are unusable: ${messageOf(error)}`);
     }
     this.#dialer.update({ ...service, Endpoints }, Inbound.Protocol, this.#tls);
     // Pooled connections were verified with the previous TLS settings, so they are not reused once those have changed.
-    const revision = JSON.stringify([Link.CAFile, Link.CertFile, Link.SNI]);
     if (revision !== this.#revision) this.#dialer.retire();
     this.#revision = revision;
   }
