@@ -98,6 +98,15 @@ describe('a flood of streams', () => {
     expect([client.framesOf(HEADERS).length, client.socket.writableEnded]).toEqual([1, true]);
   });
 
+  it('spares the open streams while cancellations that have crossed the GOAWAY arrive, up to a limit', async () => {
+    const { client } = await serveFramePeer();
+    const frames = streamIds(40_000).flatMap((id) => (id === 1 ? [get(id)] : [get(id), frame(RST_STREAM, 0, id, uint32(CANCEL))]));
+    await client.send([Buffer.concat(frames.slice(0, 60_000))]);
+    expect([client.goaways, client.socket.writableEnded]).toEqual([[NO_ERROR], false]);
+    await client.send([Buffer.concat(frames.slice(60_000))]);
+    expect(client.goaways).toEqual([NO_ERROR, ENHANCE_YOUR_CALM]);
+  });
+
   it('is stopped when the streams are malformed (CVE-2019-9514)', async () => {
     const { client } = await serveFramePeer();
     await client.send(streamIds(3000).map((id) => frame(HEADERS, WHOLE_MESSAGE, id, [])));

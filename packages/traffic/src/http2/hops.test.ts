@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpHandler, HttpPool } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
@@ -15,8 +16,9 @@ const echo: HttpHandler = (request, response) => {
 
 async function start() {
   const app = await serveForTest(echo);
-  const proxy = await serveForTest(poolFor(app.port).handle);
-  return { app, pool: poolFor(proxy.port) };
+  const clock = new FakeClock();
+  const proxy = await serveForTest(poolFor(app.port, { clock }).handle);
+  return { app, clock, pool: poolFor(proxy.port, { clock }) };
 }
 
 async function roundTrip(pool: HttpPool): Promise<void> {
@@ -48,7 +50,7 @@ describe('HTTP/2 over two hops', () => {
   });
 
   it('completes requests while others are cancelled or answered early, at any moment', async () => {
-    const { pool, app } = await start();
+    const { pool, app, clock } = await start();
     const run = async (turn: number): Promise<void> => {
       const response = new Recorder();
       const isDenied = turn % 5 === 0;
@@ -61,7 +63,11 @@ describe('HTTP/2 over two hops', () => {
       if (turn % 3 !== 2) return body.abort({ kind: 'cancelled', reason: '' });
       expect([await response.outcome, response.body.length]).toEqual(['complete', isDenied ? 7 : (turn % 7) * CHUNK.length]);
     };
-    for (let round = 0; round < 10; round++) await Promise.all(Array.from({ length: 105 }, (_, turn) => run(turn)));
+    for (let round = 0; round < 10; round++) {
+      await Promise.all(Array.from({ length: 105 }, (_, turn) => run(turn)));
+      // A pool leaves a connection on which it cancels faster than this.
+      await clock.advance(7000);
+    }
     expect(app.sockets).toHaveLength(1);
   });
 });

@@ -47,6 +47,17 @@ describe('an HTTP/2 pool', () => {
     expect(sockets).toHaveLength(3);
   });
 
+  it("moves to another connection before its cancellations make the server end another caller's stream", async () => {
+    const { pool, streams, sockets } = await start();
+    const { response } = send(pool);
+    const open = await itemOf(streams);
+    for (let count = 0; count < 3000; count++) send(pool).body.abort({ kind: 'cancelled', reason: 'the caller has gone' });
+    send(pool);
+    await itemOf(sockets, 1);
+    open.end('ok');
+    expect([await response.outcome, response.body]).toEqual(['complete', 'ok']);
+  });
+
   it('gives up on a server that accepts no streams', async () => {
     const { pool, sockets } = await start({ maxConcurrentStreams: 0 });
     expect([await send(pool).response.outcome, sockets.length]).toEqual(['refused', 1]);

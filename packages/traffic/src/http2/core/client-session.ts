@@ -1,3 +1,4 @@
+import { TokenBucket } from '@lictor/base';
 import type { Clock } from '@lictor/protocol';
 import { NO_ERROR, REFUSED_STREAM } from './frame.ts';
 import { MAX_STREAMS, Session, type SessionOutput } from './session.ts';
@@ -6,6 +7,11 @@ import type { Stream, StreamEnd, StreamHandler } from './stream.ts';
 
 /** A connection is retired at this stream, which is half of what a client has, and the highest that V8 keeps as a small integer. */
 const LAST_STREAM_ID = 2 ** 30 - 1;
+/**
+ * A connection is retired when we reset more streams than this, because a server that takes them for an attack also ends the streams of
+ * other callers. nghttp2 allows 1,000 at once, and then 33 a second.
+ */
+const RESETS = { burst: 200, perSecond: 30 };
 
 export interface ClientSessionOwner {
   /** Called when the server's first SETTINGS frame has given the limit of concurrent streams. */
@@ -19,6 +25,8 @@ export interface ClientSessionOwner {
 /** The end of a connection that opens streams. */
 export class ClientSession extends Session {
   readonly #owner: ClientSessionOwner;
+  readonly #clock: Clock;
+  readonly #resets = new TokenBucket(RESETS);
   /** Undefined until the server's first SETTINGS frame. */
   #streamLimit: number | undefined;
   #isRetired = false;
@@ -26,6 +34,7 @@ export class ClientSession extends Session {
   constructor(output: SessionOutput, clock: Clock, owner: ClientSessionOwner) {
     super(output, clock, 'client', MAX_STREAMS);
     this.#owner = owner;
+    this.#clock = clock;
   }
 
   get hasRoom(): boolean {
@@ -73,6 +82,11 @@ export class ClientSession extends Session {
 
   /** A server can spoil only streams that we have chosen to open, so its faults need no limit. */
   override onViolation(): void {}
+
+  override sendReset(streamId: number, code: number): void {
+    super.sendReset(streamId, code);
+    if (!this.#resets.take(this.#clock.monotonic())) this.#isRetired = true;
+  }
 
   override onStreamClosed(stream: Stream, end: StreamEnd): void {
     super.onStreamClosed(stream, end);

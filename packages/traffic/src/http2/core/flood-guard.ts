@@ -27,6 +27,11 @@ export class FloodGuard {
     this.#credit = Math.min(this.#credit + CREDIT_PER_FRAME + Math.floor(bodyBytes / BYTES_PER_CREDIT), MAX_CREDIT);
   }
 
+  /** Allows for the frames that the peer has sent before it could see our GOAWAY. */
+  expectFramesInFlight(): void {
+    this.#credit = MAX_CREDIT;
+  }
+
   /** Counts a frame that our own frames may have caused. @throws ConnectionError */
   countAnswer(): void {
     if (this.#credit > 0) this.#credit--;

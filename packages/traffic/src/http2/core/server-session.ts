@@ -90,7 +90,10 @@ export class ServerSession extends Session {
 
   protected override endStream(stream: Stream, end: StreamEnd): void {
     stream.close(end);
-    if (end !== 'lost') this.onViolation();
+    if (end === 'lost' || this.#finalStreamId !== undefined) return;
+    this.onViolation();
+    // A proxy passes on the cancellations of its callers, and many more of them may be on their way.
+    if (this.#finalStreamId !== undefined) this.guard.expectFramesInFlight();
   }
 
   #accept(streamId: number): Stream | undefined {

@@ -108,6 +108,10 @@ export abstract class Session implements FrameSink, FrameHandler, StreamLink {
     this.writer.settings(settings);
   }
 
+  sendReset(streamId: number, code: number): void {
+    this.writer.reset(streamId, code);
+  }
+
   /** Closes all streams, because the connection is gone. */
   close(): void {
     this.isClosed = true;

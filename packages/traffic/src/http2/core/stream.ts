@@ -31,6 +31,7 @@ export interface StreamLink {
   readonly guard: FloodGuard;
   /** Called when a stream is reset for the peer's fault. */
   onViolation(): void;
+  sendReset(streamId: number, code: number): void;
   onStreamClosed(stream: Stream, end: StreamEnd): void;
 }
 
@@ -142,7 +143,7 @@ export class Stream implements Sender {
     if (this.isClosed) return;
     // Both ends may have crossed the wire while the reader is still behind. No frame may follow them.
     const hasReceivedEnd = this.#receiving === 'ending' || this.#receiving === 'ended';
-    if (!this.hasSentEnd || !hasReceivedEnd) this.#link.writer.reset(this.id, code);
+    if (!this.hasSentEnd || !hasReceivedEnd) this.#link.sendReset(this.id, code);
     this.close(code);
   }
 
