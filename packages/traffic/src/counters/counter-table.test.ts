@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { CounterTable } from './counter-table.ts';
 
@@ -34,18 +36,33 @@ describe('CounterTable', () => {
     expect(all.every(({ values }, at) => values[0] === at)).toBe(true);
   });
 
-  it('takes over the lock of a thread that has died with it', () => {
-    const { main, worker } = twoThreads();
-    expect(
-      worker
-        .within('web')
-        .open('lock')
-        .locked(() =>
-          main
-            .within('web')
-            .open('lock')
-            .locked(() => 'done'),
-        ),
-    ).toBe('done');
+  it('waits for a thread that is paused with the lock', async () => {
+    const { counter } = await lockedByThread(100);
+    expect(counter.locked(() => counter.values[0])).toBe(1);
+  });
+
+  it('takes over the lock of a thread that has died with it', async () => {
+    const { counter, thread } = await lockedByThread(Infinity);
+    void thread.terminate();
+    expect(counter.locked(() => counter.values[0])).toBe(0);
   });
 });
+
+/** Starts a thread that takes the lock of a counter, pauses, and then sets its value to 1. */
+async function lockedByThread(pauseMs: number) {
+  const table = new CounterTable();
+  const counter = table.within('web').open('lock', [0]);
+  const program = `const { parentPort, workerData: { url, memory, pauseMs } } = process.getBuiltinModule('node:worker_threads');
+    import(url).then(({ CounterTable }) => {
+      const counter = new CounterTable(memory).within('web').open('lock', [0]);
+      counter.locked(() => {
+        parentPort.postMessage('locked');
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+        counter.values[0] = 1;
+      });
+    });`;
+  const workerData = { url: new URL('counter-table.ts', import.meta.url).href, memory: table.memoryForThread(), pauseMs };
+  const thread = new Worker(program, { eval: true, workerData, execArgv: ['--conditions=lictor-source'] });
+  await once(thread, 'message');
+  return { counter, thread };
+}

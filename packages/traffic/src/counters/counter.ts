@@ -1,3 +1,5 @@
+import { hasThreadEnded, ownThreadId } from '@lictor/base/system';
+
 /** Gives out the counters that limits read. Threads that open the same key get the same counter. */
 export interface Counters {
   /** @param initial The counter's `values`, unless it is in use already. There are at most `MAX_VALUES` */
@@ -18,8 +20,10 @@ export const MAX_VALUES = 6;
 export const TOTAL = 0;
 export const LOCK = 1;
 
-/** A lock is held for a microsecond. One that stays for this long belongs to a thread that has died or has no processor. */
-const LOCK_TIMEOUT_MS = 5;
+/** A lock is held for a microsecond. One that stays for this long belongs to a thread that has ended or has no processor. */
+const LOCK_WAIT_MS = 5;
+/** Where the system does not tell whether a thread has ended, it counts as ended after this many waits. A paused process adds only one. */
+const MAX_BLIND_WAITS = 400;
 /** A thread in line looks again after this time, because a thread that died may have been given the turn. */
 const TURN_TIMEOUT_MS = 1000;
 
@@ -79,12 +83,21 @@ export class Counter {
   }
 }
 
+/** The cell of a lock has the ID of the thread that holds it, or 0. Only the lock of a thread that has ended is taken over. */
 export function locked<T>(cells: Int32Array, at: number, work: () => T): T {
-  while (Atomics.compareExchange(cells, at, 0, 1) !== 0) if (Atomics.wait(cells, at, 1, LOCK_TIMEOUT_MS) === 'timed-out') break;
+  const self = ownThreadId();
+  let expected = 0;
+  for (let waits = 0; ; ) {
+    const owner = Atomics.compareExchange(cells, at, expected, self);
+    if (owner === expected) break;
+    waits = owner !== 0 && Atomics.wait(cells, at, owner, LOCK_WAIT_MS) === 'timed-out' ? waits + 1 : 0;
+    // A lock with this thread's own ID was left by an ended thread, whose ID the system has used again.
+    expected = waits > 0 && (owner === self || (hasThreadEnded(owner) ?? waits >= MAX_BLIND_WAITS)) ? owner : 0;
+  }
   try {
     return work();
   } finally {
-    Atomics.store(cells, at, 0);
+    Atomics.compareExchange(cells, at, self, 0);
     Atomics.notify(cells, at, 1);
   }
 }
