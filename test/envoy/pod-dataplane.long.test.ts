@@ -82,8 +82,12 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     const common = `dataplane -proxy=builtin -proxy-node-name=pods -proxy-meta=pod-uid=${name} -grpc-port=${ports.relay}
       -tls-server-name=server.dc1.consul -credential-type=login -login-auth-method=late -graceful-port=-1
       -login-bearer-token-path=${file(name, cluster.bearerFor(name))} -probe-bind-addr=[127.0.0.1]:${probePort}
-      -envoy-admin-bind-port=${adminPort} -shutdown-grace-period-seconds=3600`;
-    const env = { DP_CA_CERTS_PEM: readFileSync(cluster.caFile, 'utf8'), DP_CONSUL_ADDRESSES: `exec=cat ${cluster.folder}/hosts` };
+      -envoy-admin-bind-port=${adminPort} -shutdown-grace-period-seconds=3600 -log-level=debug`;
+    const env = {
+      DP_CA_CERTS_PEM: readFileSync(cluster.caFile, 'utf8'),
+      DP_CONSUL_ADDRESSES: `exec=cat ${cluster.folder}/hosts`,
+      LICTOR_THREADS: name === 'web' ? '2-2' : '',
+    };
     started.push(new TestProcess(LICTOR, [...common.split(/\s+/), ...flags], { env }));
     return { process: started.at(-1)!, probePort };
   };
@@ -212,6 +216,8 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     await answers(ports.toAdmin, 200);
     await until(async () => !(await accessors()).includes(former), 'the logout');
   });
+
+  it('serve in worker threads too', () => expect.poll(() => web.process.output).toContain('a worker thread serves'));
 
   it('execute prepared queries', () => answers(ports.toQuery, 200));
 

@@ -170,7 +170,7 @@ connectInject:
     defaultPrometheusScrapePort: 20200
     defaultPrometheusScrapePath: /metrics
   sidecarProxy:
-    # The number of Envoy's worker threads.
+    # The number of Envoy's worker threads, or the most threads of the built-in proxy.
     concurrency: 2
     resources:
       # Without a request, a sidecar on a busy node would get almost no processor time, and its pod would fail its probes.

@@ -1,7 +1,7 @@
 import { joinHostPort, messageOf, parseHostPort } from '@lictor/base';
 import { silentMetrics } from '@lictor/protocol';
 import type { SelectedProxy } from '@lictor/protocol/internal';
-import { createSnapshotControlPlane, NodeProxy, type Registrations } from '@lictor/proxy/internal';
+import { createSnapshotControlPlane, NodeProxy, ProxyThreads, type Registrations } from '@lictor/proxy/internal';
 import { controlPlaneAt } from './control-plane.ts';
 import type { DataplaneDeps, Proxies } from './deps.ts';
 import type { DataplaneHost } from './host.ts';
@@ -17,7 +17,8 @@ export interface BuiltinDeps extends DataplaneDeps {
 }
 
 /** Runs a built-in proxy in this process for each member of the set. @throws Error when a file for TLS cannot be read */
-export function startBuiltinProxies(deps: BuiltinDeps, { env, stdout, stderr }: DataplaneHost): Proxies {
+export function startBuiltinProxies(deps: BuiltinDeps, host: DataplaneHost): Proxies {
+  const { env, stdout, stderr } = host;
   const { settings, clock, random, logger, metricsPage } = deps;
   const tls = scrapeTlsOf(deps);
   let scrapePort: Promise<(() => void) | void> | undefined;
@@ -30,8 +31,12 @@ export function startBuiltinProxies(deps: BuiltinDeps, { env, stdout, stderr }: 
       if (address === undefined) throw new Error(`HOST:PORT is expected, not ${bindAddr}`);
       return servePages({ ...address, host: address.host || '127.0.0.1' }, pages, tls);
     };
-    scrapePort ??= open().catch((error: unknown) => logger.error('the metrics cannot be served', { error: messageOf(error) }));
+    scrapePort ??= open().catch((error: unknown) => {
+      scrapePort = undefined;
+      logger.error('the metrics cannot be served', { error: messageOf(error) });
+    });
   };
+  const threads = host.threads && new ProxyThreads(host.threads, { clock, logger: logger.named('proxy') });
   const proxy: NodeProxy = new NodeProxy(
     {
       drainTimeoutMs: settings.shutdownGracePeriodSeconds * 1000,
@@ -46,8 +51,10 @@ export function startBuiltinProxies(deps: BuiltinDeps, { env, stdout, stderr }: 
       standardStreams: { stdout: (line) => void stdout.write(`${line}\n`), stderr: (line) => void stderr.write(`${line}\n`) },
       registrations: registrationsOf(deps),
       onMetricsAddress,
+      threads,
     },
   );
+  threads?.start();
   proxy.start();
   return {
     ended: new Promise(() => undefined),
@@ -58,6 +65,7 @@ export function startBuiltinProxies(deps: BuiltinDeps, { env, stdout, stderr }: 
     shutDown: async () => {
       logger.info('shutting down', { grace_period_seconds: settings.shutdownGracePeriodSeconds });
       await proxy.stop();
+      await threads?.stop();
       (await scrapePort)?.();
     },
   };

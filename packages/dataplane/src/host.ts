@@ -1,3 +1,4 @@
+import type { Threads } from '@lictor/base/system';
 import type { Clock, Random } from '@lictor/protocol';
 
 /** The environment that the embedding program gives a dataplane. */
@@ -14,6 +15,8 @@ export interface DataplaneHost {
   readonly stdout: { write(text: string): unknown };
   /** The output for the dataplane's log. */
   readonly stderr: { write(text: string): unknown };
+  /** The worker threads that built-in proxies use under load, which the command `lictor` supplies. Default: none. */
+  readonly threads?: Threads | undefined;
   /** Finds and starts Envoy. A sidecar with the proxy `envoy` fails without it. Default: none. */
   readonly envoy?: EnvoyLauncher | undefined;
 }

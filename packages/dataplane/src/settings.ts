@@ -87,7 +87,7 @@ export interface DataplaneSettings {
   readonly envoyReadyBindAddress: string;
   /** Serve Envoy's /ready on this port. Default: 0, which is none. */
   readonly envoyReadyBindPort: number;
-  /** Set the number of Envoy's worker threads. Default: 2. */
+  /** Set the number of Envoy's worker threads, or the most threads of built-in proxies. Default: 2. */
   readonly envoyConcurrency: number;
   /** Let Envoy drain connections for this many seconds. Default: 30. */
   readonly envoyDrainTimeSeconds: number;

@@ -9,8 +9,9 @@ const YOUNG_GENERATION_MIB = 12;
  * Returns the worker threads that run a program. A command inside another program's process has none.
  * @throws Error when `LICTOR_THREADS` is malformed
  */
-export function threadsFor(program: ThreadProgram, io: Io): Threads | undefined {
+export function threadsFor(program: ThreadProgram, io: Io, defaultMax?: number): Threads | undefined {
   if (!io.inheritsProcess) return undefined;
   const entry = new URL(import.meta.url.endsWith('.ts') ? './thread-main.ts' : './thread-main.js', import.meta.url);
-  return systemThreads({ entry, program, setting: io.env.LICTOR_THREADS, limits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB } });
+  const limits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB };
+  return systemThreads({ entry, program, setting: io.env.LICTOR_THREADS, defaultMax, limits });
 }

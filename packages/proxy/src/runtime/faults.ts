@@ -34,7 +34,7 @@ export function containFault(error: unknown): boolean {
 /** Makes listening sockets, and the connections that they accept, belong to the owner that has opened them. */
 export function containedSockets(sockets: ListeningSockets): ListeningSockets {
   return {
-    isShared: () => sockets.isShared(),
+    ...sockets,
     listen: async (server, address, logger) => {
       server.off('connection', adopt).prependListener('connection', adopt);
       await sockets.listen(server, address, logger);

@@ -58,7 +58,10 @@ export const dataplaneFlags = {
   'envoy-admin-bind-port': integerFlag("Bind Envoy's admin interface to this port. Default: 19000.", DEFAULTS.envoyAdminBindPort),
   'envoy-ready-bind-address': stringFlag("Serve Envoy's /ready at this address."),
   'envoy-ready-bind-port': integerFlag("Serve Envoy's /ready on this port."),
-  'envoy-concurrency': integerFlag("Set the number of Envoy's worker threads. Default: 2.", DEFAULTS.envoyConcurrency),
+  'envoy-concurrency': integerFlag(
+    "Set the number of Envoy's worker threads, or the most threads of built-in proxies. Default: 2.",
+    DEFAULTS.envoyConcurrency,
+  ),
   'envoy-drain-time-seconds': integerFlag('Let Envoy drain connections for this long. Default: 30.', DEFAULTS.envoyDrainTimeSeconds),
   'envoy-drain-strategy': stringFlag("Set Envoy's drain strategy: immediate or gradual. Default: immediate.", DEFAULTS.envoyDrainStrategy),
   'graceful-addr': stringFlag('Serve the startup and shutdown paths at this address. Default: 127.0.0.1.', DEFAULTS.gracefulAddr),

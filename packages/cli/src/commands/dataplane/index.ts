@@ -4,10 +4,14 @@ import { systemClock as clock, systemRandom as random } from '@lictor/protocol/s
 import { defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { type Io, print } from '../../framework/io.ts';
+import { threadsFor } from '../../threads/threads.ts';
 import { findEnvoyBinary } from '../connect/envoy/binary.ts';
 import { startEnvoy } from '../connect/envoy/launch.ts';
 import { dataplaneFlags } from './flags.ts';
 import { readSettings, toDataplaneSettings } from './settings.ts';
+
+/** A thread has a heap of its own, for which the memory limit of a small sidecar has no room. */
+const BYTES_PER_THREAD = 128 * 1024 * 1024;
 
 export const command = defineCommand({
   synopsis: 'Run a proxy without a client agent',
@@ -34,10 +38,17 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
     const settings = toDataplaneSettings(await readSettings(invocation));
     if (settings.proxy === 'builtin') (await import('../../threads/contain-faults.ts')).containProxyFaults(io);
     const { signal, env, stdout, stderr } = io;
-    const host = { clock, random, signal, env, stdout, stderr, envoy: envoyLauncher(args, io) };
+    const threads = settings.proxy === 'builtin' ? threadsFor('proxies', io, mostThreads(settings.envoyConcurrency)) : undefined;
+    const host = { clock, random, signal, env, stdout, stderr, threads, envoy: envoyLauncher(args, io) };
     return withErrorPrefix('Error running the dataplane', () => runDataplane(settings, host));
   },
 });
+
+/** A concurrency or a memory limit of 0 is none. */
+function mostThreads(concurrency: number): number {
+  const fitting = Math.floor((process.constrainedMemory() || Infinity) / BYTES_PER_THREAD);
+  return Math.max(1, Math.min(concurrency || Infinity, fitting));
+}
 
 function envoyLauncher(args: readonly string[], io: Io): EnvoyLauncher {
   // Signals are not forwarded, because Envoy has to keep running for the grace period. The variables with credentials are removed too.
