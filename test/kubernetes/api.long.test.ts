@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { isConflict, type KubeApi } from '../../packages/kubernetes/src/api/kube-api.ts';
+import { isConflict, type KubeApi, KubeError } from '../../packages/kubernetes/src/api/kube-api.ts';
 import { contend } from '../../packages/kubernetes/src/api/lease.ts';
 import { LEASES, resourceType, SECRETS } from '../../packages/kubernetes/src/api/resources.ts';
 import { hasKubernetes, Rig } from './support/rig.ts';
@@ -35,7 +35,7 @@ describe.runIf(hasKubernetes())("the client of Kubernetes' API", () => {
     let watches = 0;
     const watch: KubeApi['watch'] = async (type, selection, version, events) => {
       if (++watches > 1) return rig.kube.watch(type, selection, version, events);
-      void expired.promise.then(() => events.onEnd({ statusCode: 410 }));
+      void expired.promise.then(() => events.onEnd(new KubeError(410, 'too old resource version')));
       return new AbortController();
     };
     const secrets = rig.context({}, { kube: overriding(rig.kube, { watch }) }).informers.of(SECRETS, { namespace });

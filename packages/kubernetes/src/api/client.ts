@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
-import { KubeConfig, Watch } from '@kubernetes/client-node';
-import { isObject } from '@lictor/base';
-import { readAnswer } from '@lictor/base/system';
+import { KubeConfig, type V1Status } from '@kubernetes/client-node';
+import { type Clock, isObject, retryAfterMs, sleep } from '@lictor/base';
+import { readAnswer, systemClock } from '@lictor/base/system';
 import { isNotFound, type KubeApi, KubeError, type ObjectList, type Selection, type WatchEvents } from './kube-api.ts';
 import type { KubeObject, ObjectName, ResourceType } from './resources.ts';
 
@@ -16,6 +16,27 @@ const PAGE_SIZE = 100;
 const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 const IDLE_TIMEOUT_MS = 30_000;
 const MAX_CONNECTIONS = 16;
+/** The API server ends a watch after this time, and sends a bookmark just before. A longer silence means that it has failed. */
+const WATCH_SECONDS = 90;
+/** TCP's probes notice sooner that the machine of the API server has gone. */
+const KEEP_ALIVE_MS = 15_000;
+/** The limits for obeying `Retry-After` within one call. The number is that of client-go. */
+const MAX_RETRIES = 10;
+const MAX_PAUSE_MS = 60_000;
+
+export interface KubeClientDeps {
+  readonly clock: Clock;
+  /** Ends the pauses between repeated requests. */
+  readonly signal?: AbortSignal;
+}
+
+interface Call {
+  readonly method: string;
+  readonly path: string;
+  readonly body?: object | undefined;
+  readonly contentType?: string | undefined;
+  readonly isWatch?: boolean;
+}
 
 interface Page<T> {
   readonly items: readonly T[];
@@ -26,27 +47,33 @@ interface Page<T> {
  * Connects with a kubeconfig file, or else with the service account of this pod.
  * @throws Error when there is neither
  */
-export function connectToKubernetes(kubeconfig: string, env: Readonly<Record<string, string | undefined>>): KubeApi {
+export function connectToKubernetes(
+  kubeconfig: string,
+  env: Readonly<Record<string, string | undefined>>,
+  deps: KubeClientDeps = { clock: systemClock },
+): KubeApi {
   const config = new KubeConfig();
   if (kubeconfig !== '') config.loadFromFile(kubeconfig);
   else if (env['KUBERNETES_SERVICE_HOST']) config.loadFromCluster();
   else throw new Error('this process is not in a pod: name a cluster with -kubeconfig');
-  return new KubeClient(config);
+  return new KubeClient(config, deps);
 }
 
 /**
- * The official client supplies the credentials and the watches. Its generated calls are not used, because they open a connection for each
- * request and drop the fields that their models lack.
+ * The official client supplies the credentials. Its generated calls are not used, because they open a connection for each request and
+ * drop the fields that their models lack. Its watches end before their first bookmark, and hide their failures.
  */
 class KubeClient implements KubeApi {
   readonly #config: KubeConfig;
+  readonly #deps: KubeClientDeps;
   readonly #server: string;
   readonly #connections: Agent | undefined;
 
-  constructor(config: KubeConfig) {
+  constructor(config: KubeConfig, deps: KubeClientDeps) {
     const cluster = config.getCurrentCluster();
     if (cluster === null) throw new Error('the kubeconfig has no current cluster');
     this.#config = config;
+    this.#deps = deps;
     this.#server = cluster.server;
     // The official client's own agent knows the way through a kubeconfig's proxy.
     this.#connections = cluster.proxyUrl ? undefined : new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS });
@@ -79,18 +106,22 @@ class KubeClient implements KubeApi {
     }
   }
 
-  watch<T extends KubeObject>(
+  async watch<T extends KubeObject>(
     type: ResourceType<T>,
     { namespace, ...selectors }: Selection,
     resourceVersion: string,
     events: WatchEvents<T>,
   ): Promise<AbortController> {
-    return new Watch(this.#config).watch(
-      collectionPath(type, namespace),
-      { ...selectors, resourceVersion, allowWatchBookmarks: true },
-      (eventType, object: T) => events.onEvent(eventType, object),
+    const query = { ...selectors, resourceVersion, watch: 'true', allowWatchBookmarks: 'true', timeoutSeconds: String(WATCH_SECONDS) };
+    const path = `${collectionPath(type, namespace)}?${new URLSearchParams(query).toString()}`;
+    const response = await this.#open({ method: 'GET', path, isWatch: true });
+    const end = new AbortController();
+    end.signal.addEventListener('abort', () => response.destroy(), { once: true });
+    readEvents(response, events).then(
+      () => events.onEnd(null),
       (error: unknown) => events.onEnd(error),
     );
+    return end;
   }
 
   create<T extends KubeObject>(type: ResourceType<T>, object: T): Promise<T> {
@@ -120,23 +151,72 @@ class KubeClient implements KubeApi {
     this.#connections?.destroy();
   }
 
-  async #send<Answer>(method: string, path: string, body?: object, contentType = 'application/json'): Promise<Answer> {
+  async #send<Answer>(method: string, path: string, body?: object, contentType?: string): Promise<Answer> {
+    const response = await this.#open({ method, path, body, contentType });
+    return JSON.parse((await readAnswer(response, MAX_ANSWER_BYTES)).toString()) as Answer;
+  }
+
+  /** Repeats a request for as long as the API server asks for that, as client-go does. Resolves with the head of a successful answer. */
+  async #open(call: Call): Promise<IncomingMessage> {
+    const { clock, signal } = this.#deps;
+    for (let retries = 0; ; retries++) {
+      const response = await this.#request(call);
+      const { statusCode = 0, headers } = response;
+      if (statusCode < 300) return response;
+      const text = (await readAnswer(response, MAX_ANSWER_BYTES)).toString();
+      const pauseMs = retryAfterMs(statusCode, headers['retry-after'], clock.now());
+      if (pauseMs === undefined || pauseMs > MAX_PAUSE_MS || retries >= MAX_RETRIES) {
+        const message = explanationOf(text) ?? `the API server answered ${call.method} ${call.path} with ${statusCode}`;
+        throw new KubeError(statusCode, message, pauseMs);
+      }
+      await sleep(clock, pauseMs, signal);
+    }
+  }
+
+  async #request({ method, path, body, contentType = 'application/json', isWatch = false }: Call): Promise<IncomingMessage> {
     const sent = body === undefined ? '' : JSON.stringify(body);
     // Node does not state the length of the body of a DELETE by itself.
     const headers = { accept: 'application/json', 'content-type': contentType, 'content-length': Buffer.byteLength(sent) };
     const options: RequestOptions = { method, headers };
     await this.#config.applyToHTTPSOptions(options);
-    const outgoing = request(this.#server + path, { ...options, agent: this.#connections ?? options.agent, timeout: IDLE_TIMEOUT_MS });
-    outgoing.on('timeout', () => outgoing.destroy(new Error(`the API server has sent nothing for ${IDLE_TIMEOUT_MS / 1000} s`)));
+    // A watch has a connection of its own, because a few of them would fill the pool.
+    const agent = (isWatch ? undefined : this.#connections) ?? options.agent;
+    const timeout = IDLE_TIMEOUT_MS + (isWatch ? WATCH_SECONDS * 1000 : 0);
+    const outgoing = request(this.#server + path, { ...options, agent, timeout });
+    let current: IncomingMessage | ClientRequest = outgoing;
+    outgoing.on('timeout', () => current.destroy(new Error(`the API server has sent nothing for ${timeout / 1000} s`)));
     // An error after the head of the answer also fails the reading of its body, which reports it.
     outgoing.on('error', () => undefined);
     outgoing.end(sent);
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
-    const text = (await readAnswer(response, MAX_ANSWER_BYTES)).toString();
-    const { statusCode = 0 } = response;
-    if (statusCode >= 300)
-      throw new KubeError(statusCode, explanationOf(text) ?? `the API server answered ${method} ${path} with ${statusCode}`);
-    return JSON.parse(text) as Answer;
+    if (isWatch) response.socket.setKeepAlive(true, KEEP_ALIVE_MS);
+    return (current = response);
+  }
+}
+
+/** Each line of a watch is an event. @throws KubeError for an event of the type `ERROR` */
+async function readEvents<T>(response: IncomingMessage, events: WatchEvents<T>): Promise<void> {
+  let rest = '';
+  for await (const text of response.setEncoding('utf8')) {
+    const lines = String(text).split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    if (rest.length > MAX_ANSWER_BYTES) throw new Error('an event of the watch is too large');
+    for (const line of lines) {
+      const { type, object } = parseEvent<T>(line);
+      if (type !== 'ERROR') events.onEvent(type, object);
+      else
+        throw new KubeError(object.code ?? 500, object.message ?? 'the watch has failed', (object.details?.retryAfterSeconds ?? 0) * 1000);
+    }
+  }
+}
+
+/** The error of `JSON.parse` is left out, because it quotes the text, which may be that of a Secret. */
+function parseEvent<T>(line: string): { readonly type: string; readonly object: T & V1Status } {
+  try {
+    return JSON.parse(line) as ReturnType<typeof parseEvent<T>>;
+  } catch {
+    throw new Error('an event of the watch is not JSON');
   }
 }
 

@@ -1,12 +1,8 @@
-import { type KubernetesListObject, type KubernetesObject, ListWatch, type Watch } from '@kubernetes/client-node';
 import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
-import type { KubeApi, Selection } from './kube-api.ts';
+import { type KubeApi, KubeError, type ObjectList, requestedPauseMs, type Selection } from './kube-api.ts';
 import { type KubeObject, keyOf, type ObjectName, type ResourceType } from './resources.ts';
 
 const RESTART_BACKOFF: Backoff = { firstMs: 200, maxMs: 10_000 };
-
-/** `ListWatch` demands the client's models, but reads only the name, namespace and version, which the JSON has in the same form. */
-type Listed<T> = T & KubernetesObject;
 
 /** The ports of a part that works on Kubernetes until `signal` aborts. */
 export interface KubeDeps {
@@ -39,7 +35,7 @@ export class Informer<T extends KubeObject> {
     if (deps.signal.aborted) synced.reject(deps.signal.reason);
     else {
       deps.signal.addEventListener('abort', () => synced.reject(deps.signal.reason), { once: true });
-      this.#follow(type, options, deps, synced.resolve);
+      void this.#follow(type, options, deps, synced.resolve);
     }
   }
 
@@ -59,41 +55,46 @@ export class Informer<T extends KubeObject> {
     for (const object of this.list()) listener(object, undefined, keyOf(object.metadata));
   }
 
-  #follow(type: ResourceType<T>, { trim, ...selection }: InformerOptions<T>, deps: KubeDeps, onSynced: () => void): void {
+  /** A watch goes on from the last version that it has seen. The objects are listed again only when the API server refuses that. */
+  async #follow(type: ResourceType<T>, { trim, ...selection }: InformerOptions<T>, deps: KubeDeps, onSynced: () => void): Promise<void> {
     const { kube, clock, random, logger, signal } = deps;
     const keep = (object: T): T => (trim ?? withoutManagedFields)(object);
+    let version: string | undefined;
     let failures = 0;
-    const list = async (): Promise<KubernetesListObject<Listed<T>>> => {
-      const { items, resourceVersion } = await kube.list(type, selection, keep);
-      return { items: items as Listed<T>[], metadata: { resourceVersion } };
+    const onEvent = (eventType: string, object: T): void => {
+      if (eventType === 'DELETED') this.#delete(object);
+      else if (eventType !== 'BOOKMARK') this.#set(keep(object));
+      version = object.metadata.resourceVersion;
+      failures = 0;
     };
-    const watch: Watch['watch'] = async (_path, query, callback, done) => {
-      if (signal.aborted) return new AbortController();
-      onSynced();
-      const request = await kube.watch(type, selection, String(query['resourceVersion']), {
-        onEvent: (eventType, object) => {
-          failures = 0;
-          callback(eventType, eventType === 'ERROR' || eventType === 'BOOKMARK' ? object : keep(object));
-        },
-        onEnd: done,
-      });
-      if (signal.aborted) request.abort();
-      return request;
-    };
-    const pause = (ms: number): Promise<void> => sleep(clock, Math.min(ms, RESTART_BACKOFF.maxMs), signal).catch(() => undefined);
-    const source = new ListWatch<Listed<T>>('', { watch } as Watch, list, false, undefined, undefined, { delayFn: pause });
-    const restart = async (error: unknown): Promise<void> => {
-      if (signal.aborted) return;
-      logger.warn('cannot follow the objects of Kubernetes', { kind: type.kind, error: messageOf(error) });
-      await pause(backoffMs(RESTART_BACKOFF, ++failures, random));
-      if (!signal.aborted) await source.start();
-    };
-    source.on('add', (object) => this.#set(object));
-    source.on('update', (object) => this.#set(object));
-    source.on('delete', (object) => this.#delete(object));
-    source.on('error', (error: unknown) => void restart(error));
-    signal.addEventListener('abort', () => void source.stop(), { once: true });
-    void source.start();
+    while (!signal.aborted) {
+      const startedMs = clock.monotonic();
+      let pauseMs = 0;
+      try {
+        version ??= this.#replaceAll(await kube.list(type, selection, keep));
+        if (signal.aborted) return;
+        onSynced();
+        await watchToEnd((onEnd) => kube.watch(type, selection, version ?? '', { onEvent, onEnd }), signal);
+        if (clock.monotonic() - startedMs >= RESTART_BACKOFF.maxMs) failures = 0;
+      } catch (error) {
+        if (signal.aborted) return;
+        const status = error instanceof KubeError ? error.statusCode : undefined;
+        if (status !== undefined && status !== 429) version = undefined;
+        // The status 410 only says that the version has left the cache of the API server.
+        logger[status === 410 ? 'info' : 'warn']('cannot follow the objects of Kubernetes', { kind: type.kind, error: messageOf(error) });
+        pauseMs = requestedPauseMs(error);
+      }
+      await sleep(clock, Math.max(pauseMs, backoffMs(RESTART_BACKOFF, ++failures, random)), signal).catch(() => undefined);
+    }
+  }
+
+  /** @returns the version of the list */
+  #replaceAll({ items, resourceVersion }: ObjectList<T>): string {
+    const listed = new Set(items.map(({ metadata }) => keyOf(metadata)));
+    for (const object of this.list()) if (!listed.has(keyOf(object.metadata))) this.#delete(object);
+    for (const object of items)
+      if (this.get(object.metadata)?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#set(object);
+    return resourceVersion;
   }
 
   #set(object: T): void {
@@ -108,6 +109,7 @@ export class Informer<T extends KubeObject> {
     const { namespace = '', name } = metadata;
     const objects = this.#byNamespace.get(namespace);
     const previous = objects?.get(name);
+    if (previous === undefined) return;
     objects?.delete(name);
     if (objects?.size === 0) this.#byNamespace.delete(namespace);
     for (const listener of this.#listeners) listener(undefined, previous, keyOf(metadata));
@@ -131,6 +133,18 @@ export class Informers {
     if (!byTrim.has(options.trim)) byTrim.set(options.trim, new Informer(type, options, this.#deps));
     return byTrim.get(options.trim) as Informer<T>;
   }
+}
+
+/** Resolves when the API server has ended a watch in good order, and rejects with any other reason for its end. */
+async function watchToEnd(start: (onEnd: (error: unknown) => void) => Promise<AbortController>, signal: AbortSignal): Promise<void> {
+  const ended = Promise.withResolvers<unknown>();
+  const request = await start(ended.resolve);
+  const abort = (): void => request.abort();
+  if (signal.aborted) abort();
+  signal.addEventListener('abort', abort);
+  const error = await ended.promise;
+  signal.removeEventListener('abort', abort);
+  if (error !== null) throw error;
 }
 
 /** The record of who wrote which field is often half of an object, and no reconciler reads it. */

@@ -4,11 +4,18 @@ import type { KubeObject, ObjectName, ResourceType } from './resources.ts';
 export class KubeError extends Error {
   override readonly name = 'KubeError';
   readonly statusCode: number;
+  readonly retryAfterMs: number;
 
-  constructor(statusCode: number, message: string) {
+  constructor(statusCode: number, message: string, retryAfterMs = 0) {
     super(message);
     this.statusCode = statusCode;
+    this.retryAfterMs = retryAfterMs;
   }
+}
+
+/** Returns the pause that the API server has asked for with an error, for at most five minutes, or else 0. */
+export function requestedPauseMs(error: unknown): number {
+  return error instanceof KubeError ? Math.min(error.retryAfterMs, 300_000) : 0;
 }
 
 /** Whether the object exists already, or has changed since the version that a write named. */

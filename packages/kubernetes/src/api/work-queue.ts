@@ -1,5 +1,5 @@
 import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, type Timer } from '@lictor/base';
-import { isConflict } from './kube-api.ts';
+import { isConflict, requestedPauseMs } from './kube-api.ts';
 
 /** Resources that depend on each other may arrive in any order, so the first retries come soon. */
 const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 5000 };
@@ -78,7 +78,8 @@ export class WorkQueue {
     // A conflict only means that the informer has not yet delivered a change.
     logger[isConflict(error) || message === before?.message ? 'debug' : 'warn']('cannot reconcile', { key, error: message });
     const count = (before?.count ?? 0) + 1;
-    this.#failed.set(key, { count, message, retry: clock.setTimer(backoffMs(RETRY_BACKOFF, count, random), () => this.add(key)) });
+    const pauseMs = Math.max(backoffMs(RETRY_BACKOFF, count, random), requestedPauseMs(error));
+    this.#failed.set(key, { count, message, retry: clock.setTimer(pauseMs, () => this.add(key)) });
   }
 
   #stop(): void {

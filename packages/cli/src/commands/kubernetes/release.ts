@@ -23,7 +23,7 @@ export async function openRelease(flags: { readonly settings: string; readonly k
   const settings = await readSettings(flags.settings);
   const { logLevel: level, logJSON: json } = settings.global;
   const logger = createTextLogger({ name: 'kubernetes', level, json, clock, writeLine: (line) => print(io, line) });
-  const kube = connectToKubernetes(flags.kubeconfig, io.env);
+  const kube = connectToKubernetes(flags.kubeconfig, io.env, { clock, signal: io.signal });
   return { settings, kube, clock, random, logger, signal: io.signal, [Symbol.dispose]: () => kube.close() };
 }
 
