@@ -1,13 +1,14 @@
 import { validateNodeMeta } from '@lictor/mesh/internal';
 import { LictorError, type PeeringEstablishRequest, type PeeringTokenRequest, randomUuid, Secret, sleep } from '@lictor/protocol';
 import { isPeerName, peeringServerName } from '@lictor/protocol/internal';
-import { checkTrustDomainIsFree } from '../fsm/commands/peering.ts';
+import { checkTrustDomainIsFree, findPeering } from '../fsm/commands/peering.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { findAnnouncedAddresses, peersThroughGateways } from '../queries/peering-addresses.ts';
 import {
   type Acceptor,
   type ClusterIdentity,
+  isLivePeering,
   type PeeringRow,
   peeringSecretsTable,
   type PeeringSettings,
@@ -23,6 +24,8 @@ import { areValidAddresses, isDialable, parseClusterIdentity, requireValid } fro
 /** The time limit of the secret exchange. It allows for an election in the peer, and for mesh gateways to learn the new route. */
 const EXCHANGE_TIMEOUT_MS = 20_000;
 const EXCHANGE_PAUSE_MS = 250;
+/** Begins the establishment secret of a token that has been used. For servers of earlier versions no secret matches it. */
+const RESERVED = 'reserved:';
 
 /**
  * Generates a peering token in the accepting cluster, which is the first step of a peering. Earlier tokens become invalid, but an open
@@ -54,7 +57,7 @@ export async function generatePeeringToken(request: PeeringTokenRequest, context
 
 /**
  * Establishes a peering from a token in the dialling cluster, which is the second step. When the peer refuses the token, the peering is
- * restored to its earlier state.
+ * restored to its earlier state. Repeating a request that has succeeded changes only the meta, because its answer may have been lost.
  */
 export async function establishPeering(request: PeeringEstablishRequest, context: PeeringContext, signal: AbortSignal): Promise<void> {
   const token = parsePeeringToken(request.PeeringToken);
@@ -62,6 +65,11 @@ export async function establishPeering(request: PeeringEstablishRequest, context
   const before = context.store.reader().get(peeringsTable, settings.Name);
   checkIsOtherCluster(token.cluster, context);
   checkTrustDomainIsFree(context.store.reader(), settings.Name, token.cluster);
+  const used = hashSecret(token.secret.reveal());
+  const isWorking = before?.State === 'ESTABLISHING' || before?.State === 'ACTIVE';
+  if (isWorking && before.Acceptor !== null && establishmentOf(before.ID, context) === used) {
+    return commit(context, 'peering.write', { settings: { ...settings, Acceptor: before.Acceptor }, establishment: used });
+  }
   // The peering is written first, because our mesh gateways take the route to the peer from it.
   await commit(context, 'peering.write', { settings, establishment: '' });
   try {
@@ -71,14 +79,21 @@ export async function establishPeering(request: PeeringEstablishRequest, context
     if (!signal.aborted) await undoWrite(settings.ID, before, context);
     throw error;
   }
+  await commit(context, 'peering.write', { settings, establishment: used });
 }
 
-/** Exchanges the secret of a token for a stream secret in the accepting cluster, which is the third step. */
+/**
+ * Exchanges the secret of a token for a stream secret in the accepting cluster, which is the third step. The answer may be lost, so the token
+ * stays reserved for the same cluster until that opens a stream.
+ */
 export async function answerExchange(
   { peerId: id, secret, cluster }: PeeringMessage<'exchange'>,
   context: PeeringContext,
 ): Promise<PeeringMessage> {
-  if (!matchesHash(secret, context.store.reader().get(peeringSecretsTable, id)?.Establishment)) {
+  const establishment = establishmentOf(id, context);
+  const claim = JSON.stringify([secret, cluster.TrustDomain, cluster.Datacenter]);
+  const isRepeated = establishment.startsWith(RESERVED) && matchesHash(claim, establishment.slice(RESERVED.length));
+  if (!isRepeated && !matchesHash(secret, establishment)) {
     return { type: 'refused', reason: 'a new peering token must be generated: invalid peering establishment secret' };
   }
   try {
@@ -86,16 +101,32 @@ export async function answerExchange(
     const stream = randomUuid(context.random);
     await commit(context, 'peering.bind', {
       id,
-      establishment: hashSecret(secret),
+      establishment,
       stream: hashSecret(stream),
       peer: parseClusterIdentity(cluster),
     });
+    await setEstablishment(id, RESERVED + hashSecret(claim), context);
     return { type: 'exchanged', secret: stream };
   } catch (error) {
     const { code, message } = LictorError.from(error);
     if (code === 'rejected' || code === 'invalid-argument') return { type: 'refused', reason: message };
     throw error;
   }
+}
+
+/** Ends the reservation of a token, when the peer has shown that it has the stream secret. */
+export async function endReservation(id: string, context: PeeringContext): Promise<void> {
+  if (establishmentOf(id, context).startsWith(RESERVED)) await setEstablishment(id, '', context);
+}
+
+function establishmentOf(id: string, { store }: PeeringContext): string {
+  return store.reader().get(peeringSecretsTable, id)?.Establishment ?? '';
+}
+
+async function setEstablishment(id: string, establishment: string, context: PeeringContext): Promise<void> {
+  const row = findPeering(context.store.reader(), id);
+  if (row === undefined || !isLivePeering(row)) return;
+  await commit(context, 'peering.write', { settings: { ID: id, Name: row.Name, Meta: row.Meta, Acceptor: row.Acceptor }, establishment });
 }
 
 function checkIsOtherCluster({ TrustDomain, Datacenter }: ClusterIdentity, { store, datacenter, logger }: PeeringContext): void {

@@ -42,8 +42,32 @@ describe('a peering token', () => {
     await untilStates('ACTIVE', 'ACTIVE');
     const north = await peers.add('north');
     await expect(north.establish('east', token)).rejects.toThrow('a new peering token must be generated');
-    await expect(west.establish('east', token)).rejects.toThrow('a new peering token must be generated');
     expect([await north.stateOf('east'), await west.stateOf('east')]).toEqual([undefined, 'ACTIVE']);
+    peers.cut()();
+    await west.call('Peering.Delete', { name: 'east' });
+    await peers.until(async () => (await west.peering('east')) === null);
+    await expect(west.establish('east', token)).rejects.toThrow('a new peering token must be generated');
+  });
+
+  it('can be used again by the same cluster, and by no other, when the answer of the peer was lost', async () => {
+    const [token, north] = [await east.tokenFor('west'), await peers.add('north')];
+    peers.losesAnswers = true;
+    let failure: unknown;
+    west.establish('east', token).catch((error: unknown) => (failure = error));
+    await peers.until(() => expect(String(failure)).toContain('failed to exchange peering secret'));
+    peers.losesAnswers = false;
+    await expect(north.establish('east', token)).rejects.toThrow('a new peering token must be generated');
+    await west.establish('east', token);
+    await untilStates('ACTIVE', 'ACTIVE');
+  });
+
+  it('changes nothing when a request that has succeeded is repeated', async () => {
+    const token = await east.tokenFor('west');
+    await west.establish('east', token);
+    await untilStates('ACTIVE', 'ACTIVE');
+    const before = await west.peering('east');
+    await west.establish('east', token);
+    expect(await west.peering('east')).toEqual({ ...before, ModifyIndex: expect.any(Number) });
   });
 
   it('admits only one of two clusters that use it at the same time', async () => {

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { SecureContext } from 'node:tls';
+import { oneAtATime } from '@lictor/base';
 import { LictorError, type PeeringActivity, type PeeringEstablishRequest, type PeeringTokenRequest } from '@lictor/protocol';
 import type { ConnectCa } from '../connect-ca/manager.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
@@ -8,7 +9,7 @@ import { findPeering } from '../fsm/commands/peering.ts';
 import { isLivePeering, peeringSecretsTable, peeringsTable } from '../state/tables/peerings.ts';
 import type { StateReader } from '../state/types.ts';
 import { commit, type PeerChannel, type PeeringContext } from './context.ts';
-import { answerExchange, establishPeering, generatePeeringToken } from './establish.ts';
+import { answerExchange, endReservation, establishPeering, generatePeeringToken } from './establish.ts';
 import { PeeringLink } from './link.ts';
 import type { PeeringMessage } from './messages.ts';
 import { ServerCertificate } from './server-certificate.ts';
@@ -39,6 +40,8 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   readonly #certificate: ServerCertificate | null;
   readonly #links = new Map<string, PeeringLink>();
   readonly #establishing = new Set<string>();
+  /** Orders the changes of establishment secrets in the accepting cluster, some of which take two commands. */
+  readonly #inTurn = oneAtATime();
   #leadership: AbortController | undefined;
 
   constructor(deps: PeeringManagerDeps) {
@@ -62,7 +65,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
 
   generateToken(request: PeeringTokenRequest): Promise<string> {
     this.#requireReady();
-    return generatePeeringToken(request, this.#deps);
+    return this.#inTurn(() => generatePeeringToken(request, this.#deps));
   }
 
   async establish(request: PeeringEstablishRequest): Promise<void> {
@@ -98,19 +101,21 @@ export class PeeringManager implements LeaderTask, PeeringPort {
     // Leadership is confirmed first: a deposed leader might not know a new peering, and would tell the peer that it was deleted.
     await this.#deps.consensus.barrier();
     stream.closed.throwIfAborted();
-    if (request.type === 'exchange') stream.end(await answerExchange(request, this.#deps));
-    else if (request.type === 'open') this.#open(request, stream);
+    if (request.type === 'exchange') stream.end(await this.#inTurn(() => answerExchange(request, this.#deps)));
+    else if (request.type === 'open') await this.#inTurn(() => this.#open(request, stream));
     else stream.end({ type: 'refused', reason: 'a stream begins with a secret' });
   }
 
-  #open({ peerId, secret }: PeeringMessage<'open'>, stream: PeeringStream): void {
+  async #open({ peerId, secret }: PeeringMessage<'open'>, stream: PeeringStream): Promise<void> {
     const reader = this.#deps.store.reader();
     const peering = findPeering(reader, peerId);
     if (peering === undefined || !isLivePeering(peering)) return stream.end({ type: 'terminate' });
     if (peering.Acceptor !== null || !matchesHash(secret, reader.get(peeringSecretsTable, peerId)?.Stream)) {
       return stream.end({ type: 'refused', reason: 'invalid peering stream secret' });
     }
-    this.#reconcile(reader);
+    await endReservation(peerId, this.#deps);
+    stream.closed.throwIfAborted();
+    this.#reconcile(this.#deps.store.reader());
     this.#links.get(peerId)?.accept(stream);
   }
 

@@ -16,6 +16,8 @@ export class TestPeers {
   readonly #clusters = new Map<string, TestPeer>();
   readonly #pipes: PassThrough[] = [];
   #isCut = false;
+  /** Whether the answers on new channels are lost, while the requests arrive. */
+  losesAnswers = false;
 
   async add(name: string, config: Partial<ServerConfig> = {}): Promise<TestPeer> {
     const deps = { clock: this.clock, random: seededRandom(this.#clusters.size + 1), dialPeer: (address: string) => this.dial(address) };
@@ -29,6 +31,7 @@ export class TestPeers {
     this.#pipes.push(there, back);
     const port = this.#isCut ? undefined : this.#clusters.get(parseHostPort(address)?.host ?? '')?.server.peering;
     if (port === undefined) back.end();
+    else if (this.losesAnswers) port.accept({ ...channelOf(there, back), send: () => Promise.resolve() });
     else port.accept(channelOf(there, back));
     return channelOf(back, there);
   }

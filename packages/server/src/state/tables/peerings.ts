@@ -33,8 +33,8 @@ export function isLivePeering({ State }: PeeringRow): boolean {
 }
 
 /**
- * The secrets of a peering, by its id. The accepting cluster stores SHA-256 hashes, and the dialling one the stream secret itself. No
- * endpoint shows them.
+ * The secrets of a peering, by its id. The accepting cluster stores SHA-256 hashes, and the dialling one the stream secret itself,
+ * with the hash of the token that it has used. No endpoint shows them.
  */
 const secrets = object({ ID: string(), Establishment: string(), Stream: string(), ...raftIndex });
 export const peeringSecretsTable: Table<RowOf<typeof secrets>> = {
