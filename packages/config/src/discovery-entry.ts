@@ -4,16 +4,23 @@ import { unquote } from '@lictor/mesh/internal';
 const EXEC = 'exec=';
 const HIDDEN = 'hidden';
 
-/** The providers, each with those of its keys whose values may be shown. As in Consul, `tag_key` is not among them. */
+/** The providers, each with those of its keys whose values may be shown. */
 const PUBLIC_KEYS = {
-  aws: ['region', 'tag_value', 'addr_type', 'service', 'ecs_cluster', 'ecs_family'],
-  azure: ['tenant_id', 'client_id', 'subscription_id', 'tag_name', 'tag_value', 'resource_group', 'vm_scale_set'],
-  gce: ['project_name', 'tag_value', 'zone_pattern', 'credentials_file'],
+  aws: ['region', 'tag_key', 'tag_value', 'addr_type', 'service', 'ecs_cluster', 'ecs_family'],
+  azure: ['tenant_id', 'client_id', 'subscription_id', 'tag_name', 'tag_value', 'resource_group', 'vm_scale_set', 'msft_telemetry_opt_in'],
+  gce: ['project_name', 'tag_value', 'label_key', 'label_value', 'zone_pattern', 'credentials_file'],
   k8s: ['kubeconfig', 'namespace', 'label_selector', 'field_selector', 'host_network'],
 } as const;
-const HIDDEN_KEYS = ['tag_key', 'access_key_id', 'secret_access_key', 'session_token', 'endpoint'];
+const HIDDEN_KEYS: Readonly<Record<CloudProvider, readonly string[]>> = {
+  aws: ['access_key_id', 'secret_access_key', 'session_token', 'endpoint'],
+  azure: ['secret_access_key', 'endpoint'],
+  gce: ['endpoint'],
+  k8s: [],
+};
 /** Only these keys are named in errors. Another one may be the second half of a secret that lacks its quotes. */
-const KNOWN_KEYS: ReadonlySet<string> = new Set(['provider', ...HIDDEN_KEYS, ...Object.values(PUBLIC_KEYS).flat()]);
+const KNOWN_KEYS: ReadonlySet<string> = new Set(['provider', ...Object.values(HIDDEN_KEYS).flat(), ...Object.values(PUBLIC_KEYS).flat()]);
+/** Matches a misspelled key, but hardly a part of a secret. */
+const KEY_LIKE = /^(?=.{1,32}$)[a-z]+(?:[_-][a-z]+)*$/;
 /** The other providers of go-discover and Consul. */
 const OTHER_PROVIDERS = 'aliyun digitalocean hcp linode mdns os packet scaleway softlayer srv tencentcloud triton vsphere'.split(' ');
 
@@ -65,7 +72,7 @@ export function hideDiscoverySecrets(address: string): string {
   const publicKeys: readonly string[] = PUBLIC_KEYS[entry.provider];
   const pairs = Object.entries(entry.args).map(([key, value]) => {
     const shown = publicKeys.includes(key) ? value : HIDDEN;
-    return `${KNOWN_KEYS.has(key) ? key : HIDDEN}=${/^[^ ="]+$/.test(shown) ? shown : JSON.stringify(shown)}`;
+    return `${shownKey(key)}=${/^[^ ="]+$/.test(shown) ? shown : JSON.stringify(shown)}`;
   });
   return [`provider=${entry.provider}`, ...pairs].join(' ');
 }
@@ -78,6 +85,37 @@ export function problemOfAddress(address: string): string | undefined {
   } catch (error) {
     return messageOf(error);
   }
+}
+
+/** Says which keys and values of a usable entry have no effect. go-discover ignores them too, so the entry is not refused. */
+export function ignoredPartsOf(address: string): readonly string[] {
+  const entry = isDiscoveryEntry(address) ? parseDiscoveryEntry(address) : undefined;
+  if (entry === undefined || entry.provider === 'exec') return [];
+  const { provider, args } = entry;
+  const known: readonly string[] = [...PUBLIC_KEYS[provider], ...HIDDEN_KEYS[provider]];
+  return Object.keys(args).flatMap((key) => {
+    const reason = known.includes(key) ? reasonToIgnore(key, provider, args) : `the keys of ${provider} are ${known.join(', ')}`;
+    return reason === undefined ? [] : [`${shownKey(key)} is ignored: ${reason}`];
+  });
+}
+
+function reasonToIgnore(key: string, provider: CloudProvider, args: Readonly<Record<string, string>>): string | undefined {
+  const value = args[key] ?? '';
+  const isEcs = args['service'] === 'ecs';
+  if (key === 'msft_telemetry_opt_in' && /^(?:1|t|true)$/i.test(value)) return 'Lictor sends no telemetry to Microsoft';
+  if (provider !== 'aws' || value === '') return undefined;
+  if (key === 'service' && !isEcs && value !== 'ec2') return 'it must be ec2 or ecs';
+  if (key === 'addr_type' && value !== 'private_v4' && isEcs) return 'tasks of ECS have only private_v4';
+  if (key === 'addr_type' && !/^(?:private_v4|public_v[46])$/.test(value)) return 'it must be private_v4, public_v4 or public_v6';
+  if (key.startsWith('ecs_') && !isEcs) return 'it needs service=ecs';
+  const isCredential = key === 'session_token' || key.includes('access_key');
+  return isCredential && !(args['access_key_id'] && args['secret_access_key'])
+    ? 'it needs both access_key_id and secret_access_key'
+    : undefined;
+}
+
+function shownKey(key: string): string {
+  return KEY_LIKE.test(key) ? key : HIDDEN;
 }
 
 function parsePairs(entry: string): Map<string, string> {

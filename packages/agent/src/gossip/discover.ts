@@ -24,7 +24,8 @@ async function discoverEntry(entry: string, { clock, random, logger }: DiscoverD
   const address = hideDiscoverySecrets(entry);
   try {
     const { discover } = await import('@lictor/cloud');
-    const found = await discover(parseDiscoveryEntry(entry), { clock, env: process.env }, signal);
+    const warn = (reason: string): void => logger.warn('A setting of auto-join is ignored', { address, reason });
+    const found = await discover(parseDiscoveryEntry(entry), { clock, env: process.env, warn }, signal);
     const chosen = found.length > MAX_DISCOVERED ? shuffled(found, random).slice(0, MAX_DISCOVERED) : found;
     logger.info('Discovered servers', { address, servers: chosen.join(' ') });
     return chosen;

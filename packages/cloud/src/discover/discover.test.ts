@@ -34,7 +34,7 @@ describe('a search', () => {
     const { url } = await serve((request) => new Promise(() => asked.resolve(request)));
     const [clock, agent] = [new FakeClock(), new AbortController()];
     const env = { GCE_METADATA_HOST: new URL(url).host };
-    const failure = discover({ provider: 'gce', args: { endpoint: url } }, { clock, env }, agent.signal).catch(String);
+    const failure = discover({ provider: 'gce', args: { tag_value: 'a', endpoint: url } }, { clock, env }, agent.signal).catch(String);
     const closed = once((await asked.promise).socket, 'close');
     await end(clock, agent);
     expect(await failure).toContain(message);
@@ -44,12 +44,12 @@ describe('a search', () => {
 
   it('refuses an answer that is too large', async () => {
     const { url } = await serve(() => [200, 'a'.repeat(MAX_ANSWER_BYTES + 1)]);
-    await expect(search(url, 'gce', {})).rejects.toThrow('the answer is larger than');
+    await expect(search(url, 'gce', { tag_value: 'a' })).rejects.toThrow('the answer is larger than');
   });
 
   it('follows no redirect', async () => {
     const { url, received } = await serve(() => [302, '', { location: '/elsewhere' }]);
-    await expect(search(url, 'gce', {})).rejects.toThrow(/status 302$/);
+    await expect(search(url, 'gce', { tag_value: 'a' })).rejects.toThrow(/status 302$/);
     expect(received).toHaveLength(1);
   });
 });

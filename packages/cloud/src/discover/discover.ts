@@ -22,6 +22,8 @@ export interface DiscoveryDeps {
   readonly env: Environment;
   /** Default: the machine's files. */
   readonly readText?: Search['readText'];
+  /** Default: nothing is reported. */
+  readonly warn?: Search['warn'];
 }
 
 /**
@@ -30,7 +32,7 @@ export interface DiscoveryDeps {
  * @throws Error without credentials
  */
 export async function discover(source: DiscoverySource, deps: DiscoveryDeps, stopping: AbortSignal): Promise<readonly string[]> {
-  const { clock, env, readText = (path) => readFile(path, 'utf8') } = deps;
+  const { clock, env, readText = (path) => readFile(path, 'utf8'), warn = () => undefined } = deps;
   const ended = new AbortController();
   const signal = AbortSignal.any([stopping, ended.signal]);
   signal.throwIfAborted();
@@ -39,7 +41,7 @@ export async function discover(source: DiscoverySource, deps: DiscoveryDeps, sto
     // The credential chain of the AWS SDK takes no signal, so the search does not wait for the provider to notice it.
     const found = await new Promise<readonly string[]>((resolve, reject) => {
       signal.addEventListener('abort', () => reject(toError(signal.reason)));
-      ask(source, { env, readText, nowMs: clock.now(), signal }).then(resolve, reject);
+      ask(source, { env, readText, warn, nowMs: clock.now(), signal }).then(resolve, reject);
     });
     const addresses = [...new Set(found)].filter((address) => address !== '');
     // Other text is not quoted, and not looked up as a name: a program may have printed its credentials.

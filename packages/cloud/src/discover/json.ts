@@ -1,4 +1,4 @@
-import { isObject } from '@lictor/base';
+import { hideInText, isObject } from '@lictor/base';
 import { decode, schema } from '@lictor/protocol';
 import { type CloudRequest, exchange } from '../http.ts';
 
@@ -50,6 +50,6 @@ function reasonOf(body: unknown): string {
 }
 
 function withoutCredentials(reason: string, { headers }: CloudRequest): string {
-  const [, credential] = headers?.['authorization']?.split(' ') ?? [];
-  return credential ? reason.replaceAll(credential, '<hidden>') : reason;
+  const [, credential = ''] = headers?.['authorization']?.split(' ') ?? [];
+  return hideInText(reason, [credential]);
 }

@@ -7,6 +7,8 @@ export interface Search {
   readonly env: Environment;
   /** Reads a file with credentials. */
   readonly readText: (path: string) => Promise<string>;
+  /** Reports a setting that has no effect. */
+  readonly warn: (reason: string) => void;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: number;
   readonly signal: AbortSignal;

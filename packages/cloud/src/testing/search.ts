@@ -4,6 +4,7 @@ import type { Environment, Search } from '../discover/search.ts';
 
 export interface Machine {
   readonly env?: Environment;
+  readonly warn?: Search['warn'];
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -12,7 +13,7 @@ export function search(
   url: string,
   provider: Exclude<DiscoverySource['provider'], 'exec'>,
   args: Search['args'],
-  { env, files = {} }: Machine = {},
+  { env, files = {}, warn = () => undefined }: Machine = {},
 ): Promise<readonly string[]> {
   const services = {
     AWS_EC2_METADATA_SERVICE_ENDPOINT: url,
@@ -21,6 +22,6 @@ export function search(
     AZURE_AUTHORITY_HOST: url,
   };
   const readText = async (path: string): Promise<string> => files[path] ?? Promise.reject(new Error(`no such file: ${path}`));
-  const deps = { clock: new FakeClock(), env: { HOME: '/home/ada', ...services, ...env }, readText };
+  const deps = { clock: new FakeClock(), env: { HOME: '/home/ada', ...services, ...env }, readText, warn };
   return discover({ provider, args: { endpoint: url, ...args } }, deps, new AbortController().signal);
 }

@@ -1,4 +1,4 @@
-import { isDiscoveryEntry, problemOfAddress } from '../discovery-entry.ts';
+import { ignoredPartsOf, isDiscoveryEntry, problemOfAddress } from '../discovery-entry.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 
@@ -16,12 +16,13 @@ export function readJoinAddresses(key: (typeof KEYS)[number], raw: RawReader, ex
     .flatMap((written) => (isDiscoveryEntry(written) ? [written] : expander.words(key, written)));
 }
 
-/** Returns a warning for each entry that `readJoinAddresses` leaves out. */
+/** Returns a warning for each entry that `readJoinAddresses` leaves out, and for each key without an effect. */
 export function warnOfJoinAddresses(raw: RawReader): readonly string[] {
   return KEYS.flatMap((key) =>
     raw.strings(key).flatMap((written, position) => {
       const problem = problemOfAddress(written);
-      return problem === undefined ? [] : [`${key}: entry ${position + 1} is ignored: ${problem}`];
+      const entry = `${key}: entry ${position + 1}`;
+      return problem === undefined ? ignoredPartsOf(written).map((part) => `${entry}: ${part}`) : [`${entry} is ignored: ${problem}`];
     }),
   );
 }

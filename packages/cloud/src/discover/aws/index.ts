@@ -11,14 +11,23 @@ import type { Sign } from './sign.ts';
 
 /** Finds instances of EC2 or tasks of ECS by a tag. As in go-discover, an unknown `service` means EC2. */
 export async function discoverAws(search: Search): Promise<readonly string[]> {
-  const { args, signal } = search;
+  const { args, env, signal } = search;
   const { access_key_id: accessKeyId = '', secret_access_key: secret = '', session_token: session = '' } = args;
   const region = args['region'] || (await during('cannot find the region', findOwnRegion(search)));
-  const keys = secret === '' ? undefined : { accessKeyId, secretAccessKey: new Secret(secret), sessionToken: new Secret(session) };
+  const keys =
+    secret === '' || accessKeyId === ''
+      ? undefined
+      : { accessKeyId, secretAccessKey: new Secret(secret), sessionToken: new Secret(session) };
   const identity = await findAwsIdentity({ region, keys });
   const credentials = await identity.credentials();
   const service = args['service'] === 'ecs' ? 'ecs' : 'ec2';
-  const endpoint = regionalEndpoint(service, region, args['endpoint']);
+  const dualStack = env['AWS_USE_DUALSTACK_ENDPOINT']?.toLowerCase() === 'true' ? dualStackHost(service, region) : '';
+  const endpoint = regionalEndpoint(service, region, args['endpoint'] || dualStack);
   const sign: Sign = async (body, headers) => ({ ...(await signRequest(endpoint, credentials, body, headers)), signal });
   return service === 'ecs' ? findTasks(args, sign) : findInstances(args, sign);
+}
+
+/** Only this host can be reached from a network without IPv4. */
+function dualStackHost(service: string, region: string): string {
+  return `${service}.${region}.${region.startsWith('cn-') ? 'api.amazonwebservices.com.cn' : 'api.aws'}`;
 }

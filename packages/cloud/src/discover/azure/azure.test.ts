@@ -1,3 +1,5 @@
+import { hash, verify, X509Certificate } from 'node:crypto';
+import { buildRoot, generatePrivateKey } from '@lictor/pki';
 import { describe, expect, it } from 'vitest';
 import { search } from '../../testing/search.ts';
 import { type Answer, type Received, serve } from '../../testing/server.ts';
@@ -15,6 +17,11 @@ function interfaceOf(role: string | undefined, ...addresses: (string | undefined
 
 /** A token lists what it was asked for with. */
 function azure({ url, headers, body }: Received): Answer {
+  if (url.pathname === '/msi/token') return [200, { access_token: `${String(headers['x-identity-header'])},${url.search}` }];
+  if (url.pathname.endsWith('/oauth2/v2.0/token')) {
+    const form = new URLSearchParams(String(body));
+    return [200, { access_token: ['client_assertion', 'client_id', 'scope'].map((name) => form.get(name)).join() }];
+  }
   if (url.pathname.endsWith('/oauth2/token')) {
     const form = new URLSearchParams(headers['metadata'] === 'true' ? url.search : String(body));
     if (form.get('client_secret') === 'wrong') return [401, { error: 'invalid_client', error_description: String(body) }];
@@ -51,10 +58,35 @@ describe('provider=azure', () => {
     [{}, { ...AZURE, AZURE_CLIENT_SECRET: 'three' }, 'azure,c3,three,https://management.azure.com/'],
     [{}, { ...AZURE, AZURE_USERNAME: 'ada', AZURE_PASSWORD: 'four' }, 'azure,c3,four,https://management.azure.com/'],
     [{}, { ...AZURE, AZURE_ENVIRONMENT: 'AzureChinaCloud' }, 'metadata,c3,,https://management.chinacloudapi.cn/'],
+    [{}, { ...AZURE, AZURE_FEDERATED_TOKEN_FILE: '/token' }, 'federated,c3,https://management.azure.com/.default'],
   ])('logs in with %j and %j', async (args, env, token) => {
     const { url, received } = await serve(azure);
-    await search(url, 'azure', { ...BY_TAG, ...args }, { env });
+    await search(url, 'azure', { ...BY_TAG, ...args }, { env, files: { '/token': 'federated\n' } });
     expect(received.at(-1)?.headers.authorization).toBe(`Bearer ${token}`);
+  });
+
+  it('logs in with a certificate', async () => {
+    const { url, received } = await serve(azure);
+    const key = await generatePrivateKey('rsa', 2048);
+    const pem = buildRoot({ key, serial: 1, commonName: 'a', clusterId: 'c', notBeforeMs: 0, notAfterMs: 1000 });
+    const env = { ...AZURE, AZURE_CLIENT_CERTIFICATE_PATH: '/a.pem' };
+    await search(url, 'azure', BY_TAG, { env, files: { '/a.pem': key.pem.reveal() + pem } });
+    const [header = '', claims = '', signature = ''] = received.at(-1)?.headers.authorization?.split(/[ .,]/).slice(1) ?? [];
+    const { raw, publicKey } = new X509Certificate(pem);
+    expect(verify('sha256', Buffer.from(`${header}.${claims}`), publicKey, Buffer.from(signature, 'base64url'))).toBe(true);
+    expect([header, claims].map((part): unknown => JSON.parse(Buffer.from(part, 'base64url').toString()))).toMatchObject([
+      { x5t: hash('sha1', raw, 'base64url') },
+      { iss: 'c3', sub: 'c3', aud: `${url}/azure/oauth2/v2.0/token` },
+    ]);
+  });
+
+  it('logs in with the identity of App Service, and names the half of a service principal that it ignores', async () => {
+    const { url, received } = await serve(azure);
+    const warnings: string[] = [];
+    const env = { IDENTITY_ENDPOINT: `${url}/msi/token`, IDENTITY_HEADER: 'h' };
+    await search(url, 'azure', { ...BY_TAG, client_id: 'c1' }, { env, warn: (reason) => void warnings.push(reason) });
+    expect(received.at(-1)?.headers.authorization).toMatch(/^Bearer h,\?api-version=2019-08-01&resource=/);
+    expect(warnings).toEqual(['client_id: a service principal needs tenant_id, client_id, secret_access_key']);
   });
 
   it.each([

@@ -1,22 +1,19 @@
-import { sign } from 'node:crypto';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { schema } from '@lictor/protocol';
 import { parseEndpoint } from '../../http.ts';
 import { during } from '../during.ts';
-import { fields, parseJson } from '../json.ts';
-import { formRequest, requestAuthorization } from '../oauth.ts';
+import { fields, parseJson, requestJson, requestText } from '../json.ts';
+import { formRequest, requestAuthorization, signAssertion } from '../oauth.ts';
 import type { Search } from '../search.ts';
 import { metadataRequest } from './metadata.ts';
 
 const SCOPE = 'https://www.googleapis.com/auth/compute.readonly';
 const TOKEN_URL = 'https://oauth2.googleapis.com/token';
-const ASSERTION_TTL_S = 600;
-/** Google refuses an assertion from its own future, and this machine's clock may be ahead. */
-const BACKDATE_S = 10;
+const EXCHANGE_URL = 'https://sts.googleapis.com/v1/token';
+const IMPERSONATION_SCOPE = 'https://www.googleapis.com/auth/cloud-platform';
 
-const { string } = schema;
-const credentialsFile = fields({
+const { list, record, string } = schema;
+const loginFields = fields({
   type: string(),
   token_uri: string(),
   client_email: string(),
@@ -25,8 +22,25 @@ const credentialsFile = fields({
   client_id: string(),
   client_secret: string(),
   refresh_token: string(),
+  token_url: string(),
+  audience: string(),
+  subject_token_type: string(),
+  workforce_pool_user_project: string(),
+  credential_source: fields({
+    file: string(),
+    url: string(),
+    headers: record(string()),
+    environment_id: string(),
+    format: fields({ type: string(), subject_token_field_name: string() }),
+  }),
 });
-type Credentials = schema.Infer<typeof credentialsFile>;
+const credentialsFile = fields({
+  ...loginFields.fields,
+  source_credentials: loginFields,
+  service_account_impersonation_url: string(),
+  delegates: list(string()),
+});
+type Login = schema.Infer<typeof loginFields>;
 
 /** Logs in with the first of: `credentials_file`, GOOGLE_APPLICATION_CREDENTIALS, the file of gcloud, and the instance's service account. */
 export async function logInToGoogle(search: Search): Promise<string> {
@@ -40,26 +54,61 @@ export async function logInToGoogle(search: Search): Promise<string> {
   return requestAuthorization(metadataRequest(search, 'instance', 'service-accounts', 'default', 'token'));
 }
 
-async function logInWithFile(path: string, text: string, { nowMs, signal }: Search): Promise<string> {
-  const credentials = parseJson(credentialsFile, text, path);
-  const { type, client_id, client_secret, refresh_token } = credentials;
-  const url = parseEndpoint(credentials.token_uri || TOKEN_URL, `token_uri in ${path}`);
-  if (type === 'authorized_user') {
-    return requestAuthorization(formRequest(url, { grant_type: 'refresh_token', client_id, client_secret, refresh_token }, signal));
-  }
-  if (type !== 'service_account') {
-    throw new Error(`${path} has the type ${JSON.stringify(type)}: only service_account and authorized_user are supported`);
-  }
-  const assertion = await during(`cannot use the private key in ${path}`, signAssertion(credentials, nowMs));
-  return requestAuthorization(formRequest(url, { grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer', assertion }, signal));
+async function logInWithFile(path: string, text: string, search: Search): Promise<string> {
+  const file = parseJson(credentialsFile, text, path);
+  const login = file.type === 'impersonated_service_account' ? file.source_credentials : file;
+  const impersonation = file.service_account_impersonation_url;
+  const authorization = await logInWith(login, impersonation === '' ? SCOPE : IMPERSONATION_SCOPE, path, search);
+  if (impersonation === '') return authorization;
+  const { accessToken } = await requestJson(fields({ accessToken: string() }), {
+    url: parseEndpoint(impersonation, `service_account_impersonation_url in ${path}`),
+    headers: { authorization, 'content-type': 'application/json' },
+    body: JSON.stringify({ scope: [SCOPE], delegates: file.delegates }),
+    signal: search.signal,
+  });
+  return `Bearer ${accessToken}`;
 }
 
-/** Signs the JWT with which a service account asks for an access token (RFC 7523). */
-async function signAssertion({ private_key_id, private_key, client_email, token_uri }: Credentials, nowMs: number): Promise<string> {
-  const issuedS = Math.floor(nowMs / 1000) - BACKDATE_S;
-  const header = { alg: 'RS256', typ: 'JWT', kid: private_key_id };
-  const claims = { iss: client_email, scope: SCOPE, aud: token_uri || TOKEN_URL, iat: issuedS, exp: issuedS + ASSERTION_TTL_S };
-  const signed = [header, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
-  const signature = await promisify(sign)('sha256', Buffer.from(signed), private_key);
-  return `${signed}.${signature.toString('base64url')}`;
+async function logInWith(login: Login, scope: string, path: string, search: Search): Promise<string> {
+  const { type, client_id, client_secret, refresh_token, audience, subject_token_type, workforce_pool_user_project: userProject } = login;
+  const address = type === 'external_account' ? login.token_url || EXCHANGE_URL : login.token_uri || TOKEN_URL;
+  const grant = (form: Readonly<Record<string, string>>): Promise<string> =>
+    requestAuthorization(formRequest(parseEndpoint(address, `address for tokens in ${path}`), form, search.signal));
+  switch (type) {
+    case 'authorized_user':
+      return grant({ grant_type: 'refresh_token', client_id, client_secret, refresh_token });
+    case 'service_account': {
+      const signing = signAssertion(
+        { kid: login.private_key_id },
+        { iss: login.client_email, scope, aud: address },
+        login.private_key,
+        search.nowMs,
+      );
+      const assertion = await during(`cannot use the private key in ${path}`, signing);
+      return grant({ grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer', assertion });
+    }
+    case 'external_account':
+      return grant({
+        grant_type: 'urn:ietf:params:oauth:grant-type:token-exchange',
+        requested_token_type: 'urn:ietf:params:oauth:token-type:access_token',
+        subject_token: await during(`credential_source in ${path}`, readSubjectToken(login.credential_source, search)),
+        subject_token_type,
+        audience,
+        scope,
+        ...(userProject !== '' && { options: JSON.stringify({ userProject }) }),
+      });
+    default:
+      throw new Error(`${path} has the type ${JSON.stringify(type)}, which is not supported`);
+  }
+}
+
+/** Reads the token of another identity provider, which Google exchanges for its own (RFC 8693). */
+async function readSubjectToken(source: Login['credential_source'], { readText, signal }: Search): Promise<string> {
+  const { file, url, headers, format } = source;
+  if (source.environment_id !== '' || file + url === '') throw new Error('only a file or a URL with a token is supported');
+  const text = await (file === '' ? requestText({ url: parseEndpoint(url, 'url'), headers, isDirect: true, signal }) : readText(file));
+  if (format.type !== 'json') return text.trim();
+  const token = parseJson(record(schema.unknown()), text, 'the token')[format.subject_token_field_name];
+  if (typeof token !== 'string') throw new Error(`the field ${format.subject_token_field_name} is missing`);
+  return token;
 }

@@ -11,14 +11,20 @@ import { metadataRequest } from './metadata.ts';
 /** A project has more than a hundred zones, and each takes a request. */
 const ZONES_AT_ONCE = 8;
 
-const { list, string } = schema;
+const { list, record, string } = schema;
 const zone = fields({ name: string() });
-const instance = fields({ tags: fields({ items: list(string()) }), networkInterfaces: list(fields({ networkIP: string() })) });
+const instance = fields({
+  tags: fields({ items: list(string()) }),
+  labels: record(string()),
+  networkInterfaces: list(fields({ networkIP: string() })),
+});
 
-/** Finds the instances of Compute Engine that have a network tag, and returns the private address of each one's first interface. */
+/** Finds the instances of Compute Engine that have a network tag, a label or both, and returns the private address of each one's first interface. */
 export async function discoverGce(search: Search): Promise<readonly string[]> {
   const { args, signal } = search;
-  const { zone_pattern: pattern, tag_value: tag = '' } = args;
+  const { zone_pattern: pattern, tag_value: tag, label_key: label, label_value: labelValue } = args;
+  if (!label !== !labelValue) throw new Error('set both label_key and label_value, or neither');
+  if (!tag && !label) throw new Error('set tag_value, or label_key and label_value');
   const api = parseEndpoint(args['endpoint'] || 'compute.googleapis.com', 'endpoint');
   const project =
     args['project_name'] || (await during('cannot find the project', requestText(metadataRequest(search, 'project', 'project-id'))));
@@ -33,13 +39,14 @@ export async function discoverGce(search: Search): Promise<readonly string[]> {
   const zones = await listAll('compute.zones.list', zone, ['zones'], { filter: pattern && `name eq ${pattern}` });
   const addresses: string[] = [];
   // Whole instances would make a page a hundred times as large.
-  const query = { fields: 'nextPageToken,items(tags/items,networkInterfaces/networkIP)' };
+  const query = { fields: 'nextPageToken,items(tags/items,labels,networkInterfaces/networkIP)' };
   while (zones.length > 0) {
     const lists = zones
       .splice(0, ZONES_AT_ONCE)
       .map(({ name }) => listAll('compute.instances.list', instance, ['zones', name, 'instances'], query));
-    for (const { tags, networkInterfaces } of (await Promise.all(lists)).flat()) {
-      if (tags.items.includes(tag)) addresses.push(networkInterfaces[0]?.networkIP ?? '');
+    for (const { tags, labels, networkInterfaces } of (await Promise.all(lists)).flat()) {
+      if ((!tag || tags.items.includes(tag)) && (!label || labels[label] === labelValue))
+        addresses.push(networkInterfaces[0]?.networkIP ?? '');
     }
   }
   return addresses;
