@@ -99,6 +99,9 @@ describe.skipIf(!HAS_VAULT)('a cluster with real Vault', () => {
     await call().finally(() => vault.signal('SIGCONT'));
     await slowLeaf;
 
+    await expect(api.configure('vault', { ...first, PrivateKeyType: 'rsa', PrivateKeyBits: 2048 })).rejects.toThrow(
+      'cannot change PrivateKeyType: the root keeps its ec key of 256 bits; choose a new RootPKIPath too',
+    );
     await rotate('vault', { ...(await vault.config()), PrivateKeyType: 'rsa', PrivateKeyBits: 2048 });
     expect(Object.keys((await vault.get('sys/mounts')).data)).not.toContain(`${first.IntermediatePKIPath}/`);
     const { mounts, companyPem } = await vault.externalRoot();

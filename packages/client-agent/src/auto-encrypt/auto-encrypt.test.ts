@@ -141,6 +141,7 @@ describe('the certificate of an earlier run', () => {
     ['renewed with itself when it is old', 5, 'root-1', 'sign t'],
     ['renewed with itself when the root has changed meanwhile', 70, 'root-0', 'sign t'],
     ['replaced as a first one when it has expired', -1, 'root-1', 'enroll a:8300 dc1 t'],
+    ['replaced as a first one when it is not valid yet', 120, 'root-1', 'enroll a:8300 dc1 t'],
   ])('is %s', async (_what, hoursLeft, rootId, request) => {
     await resume(hoursLeft, rootId);
     await world.clock.advance(35_000);

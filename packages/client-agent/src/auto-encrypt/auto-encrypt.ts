@@ -81,7 +81,7 @@ const REENROLL_AFTER_MS = 60_000;
  * Keeps the certificate of a client agent that gets it from the servers (`auto_encrypt.tls`, `auto_config`).
  *
  * 1. The private key is created here and is never sent. Each certificate has a new key.
- * 2. The agent requests its first certificate without one, and also the next one after an expired certificate. All other requests use the
+ * 2. The agent requests its first certificate without one, and also the next one while its own is not valid. All other requests use the
  * current certificate.
  * 3. After a minute without a successful call it enrols again, because the servers may have been set up anew with another CA.
  * 4. An invalid certificate is never put into use; the current one stays.
@@ -94,6 +94,7 @@ export class AutoEncrypt {
   #identity: EnrolledIdentity | undefined;
   #trustDomain = UNKNOWN_TRUST_DOMAIN;
   #rootId = '';
+  #validFromMs = 0;
   #validUntilMs = 0;
   /** The monotonic time since which all queries for the roots have failed. */
   #failingSinceMs: number | undefined;
@@ -164,7 +165,10 @@ export class AutoEncrypt {
   async #renew(): Promise<void> {
     const { clock, logger } = this.#deps;
     try {
-      if (clock.now() < this.#validUntilMs) {
+      if (clock.now() < this.#validFromMs) {
+        logger.warn("agent's client certificate is not valid yet: this clock is behind, or that of the servers was ahead");
+        await this.#enroll();
+      } else if (clock.now() < this.#validUntilMs) {
         await this.#sign();
       } else {
         logger.warn("agent's client certificate has expired");
@@ -212,8 +216,9 @@ export class AutoEncrypt {
     const identity = { ...signed, rootId: this.#rootId };
     this.#deps.use(identity);
     this.#identity = identity;
+    this.#validFromMs = Date.parse(ValidAfter);
     this.#validUntilMs = Date.parse(ValidBefore);
-    this.#machine.signed({ validFromMs: Date.parse(ValidAfter), validUntilMs: this.#validUntilMs, rootId: this.#rootId });
+    this.#machine.signed({ validFromMs: this.#validFromMs, validUntilMs: this.#validUntilMs, rootId: this.#rootId });
   }
 
   async #watchRoots(): Promise<void> {

@@ -85,3 +85,43 @@ describe('the renewal of a leaf', () => {
     expect(machine.request()).toBe(true);
   });
 });
+
+describe('a leaf whose signer has another clock', () => {
+  /** Counts the requests of an hour, in which every leaf is signed by a clock that is ahead by `skewMs`. */
+  function requestsWith(skewMs: number): number {
+    const machine = new LeafMachine(seededRandom(1), 30_000);
+    let requests = 0;
+    for (let nowMs = 0; nowMs < HOUR_MS; nowMs += 5000) {
+      if (!machine.tick(nowMs, true)) continue;
+      requests += 1;
+      machine.signed({ ...LIFE, validFromMs: nowMs + skewMs, validUntilMs: nowMs + skewMs + LIFE.validUntilMs });
+    }
+    return requests;
+  }
+
+  it('is replaced at the next tick when it is not valid yet, and after the pause of a failure', () => {
+    const machine = new LeafMachine(seededRandom(1), 30_000);
+    machine.request();
+    machine.signed({ ...LIFE, validFromMs: 48 * HOUR_MS });
+    expect(machine.tick(0)).toBe(true);
+    machine.failed(0, false);
+    expect([machine.tick(1), machine.tick(1000)]).toEqual([false, true]);
+  });
+
+  it.each([
+    [0, 1],
+    [48, 21],
+    [-96, 21],
+  ])('is requested ever more rarely when the signer stays ahead by %d h', (hours, requests) => {
+    expect(requestsWith(hours * HOUR_MS)).toBe(requests);
+  });
+
+  it('is renewed in time after a renewal that failed while this clock was ahead', () => {
+    const machine = new LeafMachine(seededRandom(1), 30_000);
+    machine.request();
+    machine.signed(LIFE);
+    machine.tick(100 * HOUR_MS);
+    machine.failed(100 * HOUR_MS, false);
+    expect([machine.tick(HOUR_MS), machine.tick(65 * HOUR_MS)]).toEqual([false, true]);
+  });
+});

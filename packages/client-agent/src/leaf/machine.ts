@@ -7,6 +7,8 @@ const RENEW_TO = 0.9;
 /** After a rate limit a renewal follows at a random time within this window. A first leaf only backs off, since a proxy waits for it. */
 const RATE_LIMIT_WINDOW_MS = 30_000;
 const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000, jitter: 0.5 };
+/** The pause between leaves that are due as soon as they arrive, because this clock and the signer's disagree. */
+const REPEAT: Backoff = { firstMs: 5_000, maxMs: 300_000 };
 
 export interface LeafLife {
   /** The start of validity in wall-clock time, ms. */
@@ -21,7 +23,7 @@ export interface LeafLife {
  *
  * - `none`: there is no leaf. The next caller requests one, and `tick` does so for a watch from `retryAtMs` on
  * - `signing`: a request is running; `life` is that of the leaf in use
- * - `valid`: the leaf is in use until `renewAtMs`
+ * - `valid`: the leaf is in use until `renewAtMs`. One whose validity has not begun is replaced at once, because no peer accepts it
  */
 export type LeafState =
   | { readonly kind: 'none'; readonly retryAtMs: number }
@@ -33,6 +35,9 @@ export class LeafMachine {
   readonly #rootSpreadMs: number;
   #state: LeafState = { kind: 'none', retryAtMs: 0 };
   #failures = 0;
+  /** The renewals since a tick has last found a leaf that was not due. */
+  #renewals = 0;
+  #pausedUntilMs = 0;
 
   constructor(random: Random, rootSpreadMs: number) {
     this.#random = random;
@@ -53,20 +58,26 @@ export class LeafMachine {
   /** Called every few seconds. Returns true when signing should start now. */
   tick(nowMs: number, isWatched = false): boolean {
     const state = this.#state;
-    if (state.kind === 'none') {
-      // A time beyond the longest pause means that the clock was set back.
-      const isDue = nowMs >= state.retryAtMs || state.retryAtMs - nowMs > RETRY.maxMs;
-      return isWatched && isDue && this.request();
+    if (state.kind === 'none') return isWatched && isPauseOver(state.retryAtMs, nowMs, RETRY) && this.request();
+    if (state.kind !== 'valid') return false;
+    const { life, renewAtMs } = state;
+    // After a failure `renewAtMs` follows from this clock, which may have been ahead.
+    if (nowMs >= life.validFromMs && nowMs < Math.min(renewAtMs, timeAt(RENEW_TO, life))) {
+      this.#renewals = 0;
+      this.#pausedUntilMs = 0;
+      return false;
     }
-    if (state.kind !== 'valid' || nowMs < state.renewAtMs) return false;
-    this.#state = { kind: 'signing', life: state.life };
+    if (!isPauseOver(this.#pausedUntilMs, nowMs, REPEAT)) return false;
+    this.#pausedUntilMs = this.#renewals === 0 ? 0 : nowMs + backoffMs(REPEAT, this.#renewals, this.#random);
+    this.#state = { kind: 'signing', life };
     return true;
   }
 
   signed(life: LeafLife): void {
     this.#failures = 0;
+    if (this.#state.kind === 'signing' && this.#state.life !== undefined) this.#renewals += 1;
     const share = RENEW_FROM + this.#random.float() * (RENEW_TO - RENEW_FROM);
-    this.#state = { kind: 'valid', life, renewAtMs: life.validFromMs + share * (life.validUntilMs - life.validFromMs) };
+    this.#state = { kind: 'valid', life, renewAtMs: timeAt(share, life) };
   }
 
   failed(nowMs: number, isRateLimited: boolean): void {
@@ -75,6 +86,7 @@ export class LeafMachine {
     const delayMs =
       isRateLimited && life !== undefined ? this.#random.float() * RATE_LIMIT_WINDOW_MS : backoffMs(RETRY, this.#failures, this.#random);
     const retryAtMs = nowMs + delayMs;
+    this.#pausedUntilMs = retryAtMs;
     this.#state = life === undefined ? { kind: 'none', retryAtMs } : { kind: 'valid', life, renewAtMs: retryAtMs };
   }
 
@@ -85,4 +97,13 @@ export class LeafMachine {
     const atMs = nowMs + this.#random.float() * this.#rootSpreadMs;
     this.#state = { ...state, renewAtMs: Math.min(state.renewAtMs, atMs) };
   }
+}
+
+function timeAt(share: number, { validFromMs, validUntilMs }: LeafLife): number {
+  return validFromMs + share * (validUntilMs - validFromMs);
+}
+
+/** A time beyond the longest pause means that the clock was set back. */
+function isPauseOver(untilMs: number, nowMs: number, { maxMs }: Backoff): boolean {
+  return nowMs >= untilMs || untilMs - nowMs > maxMs;
 }

@@ -152,12 +152,14 @@ describe('leaves', () => {
     expect((await get()).value.CertPEM).toBe('cert 102');
   });
 
-  it('are not renewed in a loop when the clock is set back', async () => {
+  it('are replaced once, and not in a loop, when the clock is set back', async () => {
     const { clock, ca, get } = setUp();
     await get();
     clock.jumpWallClock(-48 * HOUR_MS);
+    await clock.advance(5_000);
+    await signatures(ca, 2, clock);
     await clock.advance(10 * 60_000);
-    expect(ca.csrs).toHaveLength(1);
+    expect(ca.csrs).toHaveLength(2);
   });
 
   it('follow a new root within 30 seconds', async () => {

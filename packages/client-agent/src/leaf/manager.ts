@@ -181,10 +181,14 @@ export class LeafManager implements LeafSource {
   }
 
   async #issue(leaf: Leaf): Promise<IssuedCert> {
-    const { cache } = this.#deps;
+    const { cache, clock, logger } = this.#deps;
     const { datacenter, token } = leaf.options;
     const roots = await cache.get('ConnectCA.Roots', {}, { token: NO_TOKEN, datacenter });
     const cert = await this.#request({ ...leaf.request, datacenter, token, roots: roots.value });
+    if (Date.parse(cert.ValidAfter) > clock.now()) {
+      const fields = { service: leaf.request.service, valid_after: cert.ValidAfter };
+      logger.warn('leaf certificate is not valid yet: this clock is behind, or that of the CA is ahead', fields);
+    }
     leaf.machine.signed({
       validFromMs: Date.parse(cert.ValidAfter),
       validUntilMs: Date.parse(cert.ValidBefore),

@@ -17,6 +17,8 @@ const CA_ARN = /^arn:[\w-]+:acm-pca:([\w-]+):\d*:certificate-authority\/[\w-]+$/
 
 const ownFields = schema.object({ ExistingARN: schema.string(), DeleteOnExit: schema.boolean() });
 
+export const AWS_PCA_CONFIG_KEYS: readonly string[] = Object.keys(ownFields.fields);
+
 /** @throws PkiError invalid-config */
 export function parseAwsPcaConfig(raw: RawCaConfig): AwsPcaConfig {
   const common = parseCommonCaConfig(raw);

@@ -9,7 +9,7 @@ import {
   PkiError,
 } from '@lictor/pki';
 import { PcaClient } from './client.ts';
-import { type AwsPcaConfig, parseAwsPcaConfig, regionOfCa } from './config.ts';
+import { AWS_PCA_CONFIG_KEYS, type AwsPcaConfig, parseAwsPcaConfig, regionOfCa } from './config.ts';
 import { createCa } from './create-ca.ts';
 import { type CertificateContent, leafContent, rootContent } from './templates.ts';
 
@@ -43,6 +43,7 @@ export function createAwsPcaProvider(deps: AwsPcaDeps): CaProvider {
 
 /** A CA whose key stays in AWS Private CA, and signs leaves directly. */
 class AwsPcaProvider implements CaProvider {
+  readonly configKeys = AWS_PCA_CONFIG_KEYS;
   readonly #deps: AwsPcaDeps;
   #configured: Configured | undefined;
   #root: Root | undefined;

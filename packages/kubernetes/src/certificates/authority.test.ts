@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { seededRandom } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { createAuthority, issueCertificate, renewalTimeMs } from './authority.ts';
+import { createAuthority, isDue, issueCertificate } from './authority.ts';
 
 const NOW_MS = Date.UTC(2030, 0, 1);
 const deps = { clock: { now: () => NOW_MS }, random: seededRandom(1) };
@@ -18,7 +18,7 @@ describe('a certificate', () => {
 
   it('is due after eight of its twelve months', async () => {
     const { certificatePem } = await issueCertificate(await createAuthority(deps), ['a'], deps);
-    expect(new Date(renewalTimeMs(certificatePem)).toISOString()).toMatch(/^2030-09-01/);
+    expect([1, 2].map((day) => isDue(certificatePem, Date.UTC(2030, 8, day)))).toEqual([false, true]);
   });
 
   it('is refused by what is no CA, and by the key of another CA', async () => {

@@ -54,10 +54,13 @@ export async function issueCertificate(
   return { certificatePem, keyPem: key.pem };
 }
 
-/** Returns the time at which a certificate is due: after two thirds of its life, which leaves time to notice a failing renewal. */
-export function renewalTimeMs(certificatePem: string): number {
+/**
+ * A certificate is due after two thirds of its life, which leaves time to notice a failing renewal. So is one that a clock which was ahead
+ * has issued, because nobody accepts it yet.
+ */
+export function isDue(certificatePem: string, nowMs: number): boolean {
   const { notBeforeMs, notAfterMs } = parseCertificate(certificatePem);
-  return Math.floor(notBeforeMs + ((notAfterMs - notBeforeMs) * 2) / 3);
+  return nowMs < notBeforeMs || nowMs >= Math.floor(notBeforeMs + ((notAfterMs - notBeforeMs) * 2) / 3);
 }
 
 function freshFields(lifetimeMs: number, { clock, random }: IssueDeps) {

@@ -25,6 +25,7 @@ describe("the servers' certificate", () => {
   it('is replaced when it is due, or when its names or its CA have changed', async () => {
     expect(reasonToRenew(secret, authority, settings, Date.UTC(2030, 7, 1))).toBeUndefined();
     expect(reasonToRenew(secret, authority, settings, Date.UTC(2030, 9, 1))).toBe('it is due');
+    expect(reasonToRenew(secret, authority, settings, NOW_MS - 48 * 3_600_000)).toBe('it is due');
     expect(reasonToRenew(secret, authority, settingsWith(), NOW_MS)).toBe('its names have changed');
     expect(reasonToRenew(secret, await createAuthority(deps), settings, NOW_MS)).toBe('the CA has changed');
   });

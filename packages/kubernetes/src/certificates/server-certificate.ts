@@ -3,7 +3,7 @@ import type { KubeApi } from '../api/kube-api.ts';
 import type { KubeSecret } from '../api/resources.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
-import { type IssueDeps, issueCertificate, type KeyPair, renewalTimeMs } from './authority.ts';
+import { isDue, type IssueDeps, issueCertificate, type KeyPair } from './authority.ts';
 import { encodeData, mustGetSecret, mustGetText, readAuthority } from './secrets.ts';
 
 /** The annotation with the names for which the certificate in a Secret was issued, as they were written. */
@@ -48,7 +48,7 @@ export function reasonToRenew(secret: KubeSecret, authority: KeyPair, settings: 
   if (issuedFor === undefined) return undefined;
   if (issuedFor !== serverNames(settings).join(',')) return 'its names have changed';
   if (mustGetText(secret, 'ca.crt') !== authority.certificatePem) return 'the CA has changed';
-  return nowMs >= renewalTimeMs(mustGetText(secret, 'tls.crt')) ? 'it is due' : undefined;
+  return isDue(mustGetText(secret, 'tls.crt'), nowMs) ? 'it is due' : undefined;
 }
 
 function serverNames(settings: Settings): string[] {

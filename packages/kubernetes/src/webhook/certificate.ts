@@ -2,7 +2,7 @@ import type { Timer } from '@lictor/base';
 import type { Informer } from '../api/informer.ts';
 import { type KubeSecret, SECRETS } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
-import { issueCertificate, type KeyPair, renewalTimeMs } from '../certificates/authority.ts';
+import { isDue, issueCertificate, type KeyPair } from '../certificates/authority.ts';
 import { authorityOf } from '../certificates/secrets.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { namesOf } from '../common/names.ts';
@@ -24,7 +24,7 @@ export function keepCertificate(context: ControllerContext, use: (certificate: K
   const { settings, clock, logger, signal } = context;
   const secrets = authoritySecrets(context);
   const host = `${namesOf(settings).controller}.${settings.release.namespace}.svc`;
-  let issued: { readonly authorityPem: string; readonly dueMs: number } | undefined;
+  let issued: { readonly authorityPem: string; readonly certificatePem: string } | undefined;
   let check: Timer | undefined;
   const queue = new WorkQueue(async (key) => {
     check?.cancel();
@@ -32,10 +32,10 @@ export function keepCertificate(context: ControllerContext, use: (certificate: K
     const [secret] = secrets.list();
     if (secret === undefined) return;
     const authority = authorityOf(secret);
-    if (issued?.authorityPem === authority.certificatePem && clock.now() < issued.dueMs) return;
+    if (issued?.authorityPem === authority.certificatePem && !isDue(issued.certificatePem, clock.now())) return;
     const certificate = await issueCertificate(authority, [host], context, CERTIFICATE_LIFETIME_MS);
     use(certificate, authority.certificatePem);
-    issued = { authorityPem: authority.certificatePem, dueMs: renewalTimeMs(certificate.certificatePem) };
+    issued = { authorityPem: authority.certificatePem, certificatePem: certificate.certificatePem };
     logger.info('issued a certificate for the webhooks', { host });
   }, context);
   secrets.onChange(() => queue.add('certificate'));

@@ -22,6 +22,10 @@ class LazyCaProvider implements CaProvider {
     this.#load = load;
   }
 
+  get configKeys(): readonly string[] | undefined {
+    return this.#loaded?.configKeys;
+  }
+
   async configure(options: CaProviderOptions, signal?: AbortSignal): Promise<void> {
     const loaded = await this.#load();
     // After an abort `stop` may have been called already, and nothing would end the work that `configure` starts.

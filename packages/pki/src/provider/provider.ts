@@ -59,6 +59,8 @@ export interface CaProvider {
    * reads.
    */
   readonly secretConfigKeys?: readonly string[];
+  /** The keys that the provider reads besides the common ones. The leader warns of any other. Default: unknown, so it warns of none. */
+  readonly configKeys?: readonly string[] | undefined;
   /** The time limit of each asynchronous call in ms, or `Infinity` for none. Default: 30 seconds. */
   readonly callTimeoutMs?: number;
   /** Validates the configuration and connects to the external CA, if there is one. @throws PkiError invalid-config */

@@ -15,6 +15,7 @@ import { withCrossSigned, withSigningCert } from './chain.ts';
 import { fromPkiError } from './errors.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import type { CaProviders } from './providers.ts';
+import { checkSettingsApply } from './unused-settings.ts';
 
 /** The CA that signs leaves. It is replaced as a whole, so that a leaf never gets the chain of another root. */
 export interface ActiveCa {
@@ -55,6 +56,7 @@ export async function activateCa(candidate: CandidateCa, options: ActivationOpti
   const trustDomain = trustDomainOf(config.ClusterID);
   const rootPem = await rootBundleOf(provider);
   const signingPem = await provider.activeLeafSigningCert();
+  checkSettingsApply({ config, configKeys: provider.configKeys, rootPem, signingPem }, deps);
   const reader = deps.reader();
   const configIndex = readCaConfig(reader)?.ModifyIndex ?? 0;
   const activeRow = readActiveRoot(reader);

@@ -7,6 +7,8 @@ import { readActiveRoot, rfc3339 } from './roots.ts';
 
 const ROOT_EXPIRY_GAUGE = 'mesh.active-root-ca.expiry';
 const SIGNING_EXPIRY_GAUGE = 'mesh.active-signing-ca.expiry';
+/** A root is valid from the moment of its creation, and the next leader's clock may be a little behind. */
+const CLOCK_SKEW_MS = 60_000;
 
 /**
  * When to replace a root: in the last tenth of its lifetime, or earlier when less than four lifetimes of a leaf remain, so that all services
@@ -36,6 +38,25 @@ export function intermediateRenewalAtMs(root: CaRootFields, leafTtlMs: number, {
   return notAfterMs - (hasNewConfig ? restMs : Math.min(0.75 * lifetimeMs, restMs));
 }
 
+/** Whether a certificate was made by a clock that was ahead of this one, so that nobody accepts it yet. */
+export function isFromFuture({ notBeforeMs }: CertificateLife, nowMs: number): boolean {
+  return notBeforeMs - nowMs > CLOCK_SKEW_MS;
+}
+
+/**
+ * Whether to replace a root from the future. It may be this clock that is wrong, so the new root must be far from its end by the other
+ * clock too.
+ */
+export function replacesFutureRoot(life: CertificateLife, nowMs: number): boolean {
+  return isFromFuture(life, nowMs) && life.notBeforeMs - nowMs < (life.notAfterMs - life.notBeforeMs) / 2;
+}
+
+/** The life of the certificate in a root's chain whose validity begins last: the root itself, or its signing intermediate. */
+export function latestLifeOf(root: CaRootFields): CertificateLife {
+  const [rootLife, signingLife] = [rootLifeOf(root), signingLifeOf(root)];
+  return rootLife.notBeforeMs > signingLife.notBeforeMs ? rootLife : signingLife;
+}
+
 export function rootLifeOf({ NotBefore, NotAfter }: CaRootFields): CertificateLife {
   return { notBeforeMs: Date.parse(NotBefore), notAfterMs: Date.parse(NotAfter) };
 }
@@ -58,6 +79,13 @@ export function reportExpiry(deps: LeaderTaskDeps): void {
     });
   };
   const [rootLife, signingLife] = [rootLifeOf(root), signingLifeOf(root)];
+  const latest = latestLifeOf(root);
+  if (isFromFuture(latest, nowMs)) {
+    deps.logger.warn('a certificate of the CA is not valid yet', {
+      valid_after: rfc3339(latest.notBeforeMs),
+      suggested_action: 'check the clocks of this server and of the CA provider, and then rotate the root certificate',
+    });
+  }
   warn('root', rootLife, 'manually rotate the root certificate');
   if (signingLife.notAfterMs < rootLife.notAfterMs) warn('intermediate', signingLife, 'check why the CA provider has not renewed it');
 }
@@ -73,7 +101,7 @@ export function clearExpiry({ metrics }: LeaderTaskDeps): void {
   metrics.setGauge(SIGNING_EXPIRY_GAUGE, Number.NaN);
 }
 
-function signingLifeOf(root: CaRootFields): CertificateLife {
+export function signingLifeOf(root: CaRootFields): CertificateLife {
   const pem = signingIntermediateOf(root);
   return pem === undefined ? rootLifeOf(root) : parseCertificate(pem);
 }

@@ -1,4 +1,4 @@
-import { messageOf, toError } from '@lictor/base';
+import { hideInText, messageOf, toError } from '@lictor/base';
 import {
   type CaProvider,
   type CaProviderOptions,
@@ -8,7 +8,7 @@ import {
   PkiError,
 } from '@lictor/pki';
 import { type Clock, formatDuration, LictorError, type Logger } from '@lictor/protocol';
-import { redactSecrets, secretValuesOf } from './secrets.ts';
+import { secretValuesOf } from './secrets.ts';
 
 /** The time limit of one call for a provider without `callTimeoutMs`. */
 export const DEFAULT_CALL_TIMEOUT_MS = 30_000;
@@ -44,6 +44,10 @@ export class GuardedProvider {
     this.#provider = provider;
     this.#deps = deps;
     deps.leadership.addEventListener('abort', this.#abortCalls);
+  }
+
+  get configKeys(): readonly string[] | undefined {
+    return this.#provider.configKeys;
   }
 
   /** The result of the last successful `generateRoot`; undefined before that. */
@@ -157,9 +161,9 @@ export class GuardedProvider {
 
   /** Returns a new error with the same code. It has no `cause`, because a cause such as a failed request may hold secrets in any field. */
   #withoutSecrets(thrown: unknown): Error {
-    if (isPkiError(thrown)) return new PkiError(thrown.code, redactSecrets(thrown.message, this.#secrets));
-    if (thrown instanceof LictorError) return new LictorError(thrown.code, redactSecrets(thrown.message, this.#secrets));
-    const reason = redactSecrets(messageWithCauses(thrown), this.#secrets);
+    if (isPkiError(thrown)) return new PkiError(thrown.code, hideInText(thrown.message, this.#secrets));
+    if (thrown instanceof LictorError) return new LictorError(thrown.code, hideInText(thrown.message, this.#secrets));
+    const reason = hideInText(messageWithCauses(thrown), this.#secrets);
     return new LictorError('internal', `CA provider ${JSON.stringify(this.#name)} failed: ${reason}`);
   }
 }

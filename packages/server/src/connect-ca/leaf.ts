@@ -15,6 +15,7 @@ import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { hasOtherIssuer, keyIdOf, withSigningCert } from './chain.ts';
+import { isFromFuture, latestLifeOf } from './expiry.ts';
 import { keepRootUntil } from './pruning.ts';
 import { rfc3339, withNewline } from './roots.ts';
 import type { Authorizer } from '@lictor/mesh';
@@ -46,13 +47,16 @@ export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: Spiff
   }
   const chain = [leafPem, ...(await intermediatesOf(leaf, ca))].map(withNewline).join('');
   await keepRootUntil(ca.root.ID, leaf.notAfterMs, deps);
+  // Agents replace a leaf whose validity has not begun, which also depends on its chain.
+  const issuerLife = latestLifeOf(ca.root);
+  const validFromMs = Math.max(leaf.notBeforeMs, isFromFuture(issuerLife, deps.clock.now()) ? issuerLife.notBeforeMs : 0);
   return {
     index,
     value: {
       SerialNumber: formatSerial(leaf),
       CertPEM: chain,
       ...ownerFields(id, uri),
-      ValidAfter: rfc3339(leaf.notBeforeMs),
+      ValidAfter: rfc3339(validFromMs),
       ValidBefore: rfc3339(leaf.notAfterMs),
       CreateIndex: index,
       ModifyIndex: index,

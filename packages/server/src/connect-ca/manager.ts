@@ -1,4 +1,4 @@
-import { type Backoff, backoffMs, doneWithin } from '@lictor/base';
+import { type Backoff, backoffMs, doneWithin, oneAtATime } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import type { IngressPlace } from '@lictor/mesh/internal';
 import { parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
@@ -12,7 +12,17 @@ import { dnsNamesOf } from '../queries/edge-gateways.ts';
 import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
 import { bootstrapCaConfig } from './config.ts';
 import { fromPkiError } from './errors.ts';
-import { clearExpiry, intermediateRenewalAtMs, reportExpiry, rootLifeOf, rootRenewalAtMs, setExpiryGauges } from './expiry.ts';
+import {
+  clearExpiry,
+  intermediateRenewalAtMs,
+  isFromFuture,
+  latestLifeOf,
+  replacesFutureRoot,
+  reportExpiry,
+  rootLifeOf,
+  rootRenewalAtMs,
+  setExpiryGauges,
+} from './expiry.ts';
 import { renewIntermediateIfDue, storeSigningCert } from './intermediate.ts';
 import { keepRootUntil, pruneCaRoots } from './pruning.ts';
 import { isSameCertificate, readActiveRoot, readCaConfig } from './roots.ts';
@@ -23,7 +33,7 @@ import { hideCaSecrets, restoreCaSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
 /** What has started a run of the maintenance. */
-type Occasion = 'new-leader' | 'new-config' | 'timer';
+type Occasion = 'new-leader' | 'new-config' | 'timer' | 'future-certificate';
 
 export interface ConnectCaConfig extends IngressPlace {
   readonly datacenter: string;
@@ -34,6 +44,8 @@ export interface ConnectCaConfig extends IngressPlace {
 const MAINTENANCE_INTERVAL_MS = 3600_000;
 const MAINTENANCE_BACKOFF: Backoff = { firstMs: 5000, maxMs: 600_000 };
 const INITIALIZE_BACKOFF: Backoff = { firstMs: 1000, maxMs: 256_000 };
+/** The pause between renewals of a certificate from the future, which change nothing while the provider's clock is ahead. */
+const FUTURE_BACKOFF: Backoff = { firstMs: 5000, maxMs: MAINTENANCE_INTERVAL_MS };
 /** How long the leader's later tasks, and the start of a single server, wait for a provider other than the built-in one. */
 const START_WAIT_MS = 2000;
 /** How long a request to sign waits while a new leader initialises the CA. */
@@ -51,12 +63,13 @@ export class ConnectCa implements LeaderTask {
   readonly #deps: CaProvidersDeps;
   readonly #providers: CaProviders;
   readonly #limiter: SigningLimiter;
-  readonly #mutex = new Mutex();
+  readonly #inTurn = oneAtATime();
   #active: ActiveCa | undefined;
   /** Exists from `start` until `stop` aborts it, so that work from an earlier leadership has no effect on this one. */
   #leadership: AbortController | undefined;
   #initializing: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
+  #futureRenewals = { count: 0, nextAtMs: 0 };
 
   constructor(config: ConnectCaConfig, deps: CaProvidersDeps) {
     this.#config = config;
@@ -107,7 +120,8 @@ export class ConnectCa implements LeaderTask {
    * @throws LictorError `invalid-argument`, `permission-denied`, `rate-limited`, `unavailable`, `deadline-exceeded` or `rejected`
    */
   async sign(csrPem: string, authorizer: Authorizer): Promise<IssuedLeaf> {
-    const { trustDomain, common } = await this.#ready();
+    const { trustDomain, common, root } = await this.#ready();
+    this.#renewIfFromFuture(root);
     try {
       const csr = parseCsr(csrPem);
       const ingressNames = (service: string) => dnsNamesOf(this.#deps.reader(), service, this.#config);
@@ -117,6 +131,17 @@ export class ConnectCa implements LeaderTask {
     } catch (thrown) {
       throw fromPkiError(thrown);
     }
+  }
+
+  /** No timer notices that a clock was set back, but agents then ask for new leaves. */
+  #renewIfFromFuture(root: ActiveCa['root']): void {
+    const { clock, random } = this.#deps;
+    const { count, nextAtMs } = this.#futureRenewals;
+    if (this.#leadership === undefined || clock.monotonic() < nextAtMs) return;
+    if (isFromFuture(latestLifeOf(root), clock.now())) {
+      this.#futureRenewals = { count: count + 1, nextAtMs: clock.monotonic() + backoffMs(FUTURE_BACKOFF, count + 1, random) };
+      void this.#runMaintenance(this.#leadership.signal, 0, 'future-certificate');
+    } else this.#futureRenewals = { count: 0, nextAtMs: 0 };
   }
 
   async #initialize(leadership: AbortSignal, failures: number): Promise<void> {
@@ -289,7 +314,9 @@ export class ConnectCa implements LeaderTask {
     this.#adopt(leadership, pruned);
     const ca = await renewIntermediateIfDue(pruned, { hasNewConfig: occasion === 'new-config' }, this.#deps);
     this.#adopt(leadership, ca);
-    if (this.#deps.clock.now() >= rootRenewalAtMs(rootLifeOf(ca.root), leafCertTtlMs)) await this.#renewRoot(ca, leadership);
+    const [life, nowMs] = [rootLifeOf(ca.root), this.#deps.clock.now()];
+    const isTooNew = occasion === 'future-certificate' && replacesFutureRoot(life, nowMs);
+    if (isTooNew || nowMs >= rootRenewalAtMs(life, leafCertTtlMs)) await this.#renewRoot(ca, leadership);
   }
 
   /** Rotates to a new root with the same configuration. */
@@ -300,12 +327,13 @@ export class ConnectCa implements LeaderTask {
     if (state === null || config === undefined || !ca.provider.supportsCrossSigning()) return;
     const candidate = await this.#candidate({ ...config, State: state }, leadership);
     await this.#switch(candidate, false, leadership);
-    this.#deps.logger.info('root certificate was about to expire and has been renewed', { provider: config.Provider });
+    const reason = isFromFuture(rootLifeOf(ca.root), this.#deps.clock.now()) ? 'was not valid yet' : 'was about to expire';
+    this.#deps.logger.info(`root certificate ${reason} and has been renewed`, { provider: config.Provider });
   }
 
   /** Runs a change of roots or configuration after the earlier ones, unless the leadership has ended by then. */
   #exclusive<Value>(leadership: AbortSignal, task: () => Promise<Value>): Promise<Value> {
-    return this.#mutex.run(() => {
+    return this.#inTurn(() => {
       leadership.throwIfAborted();
       return task();
     });
@@ -326,16 +354,5 @@ export class ConnectCa implements LeaderTask {
     if (leadership.aborted) return;
     this.#timer?.cancel();
     this.#timer = this.#deps.clock.setTimer(delayMs, () => void run());
-  }
-}
-
-/** Runs one task at a time, in the order of the calls. */
-class Mutex {
-  #tail: Promise<unknown> = Promise.resolve();
-
-  run<Value>(task: () => Promise<Value>): Promise<Value> {
-    const result = this.#tail.then(task);
-    this.#tail = result.catch(() => undefined);
-    return result;
   }
 }

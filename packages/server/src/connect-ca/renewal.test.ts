@@ -1,3 +1,4 @@
+import { allowAll } from '@lictor/mesh/internal';
 import { parseCertificate, splitPemBundle } from '@lictor/pki';
 import { colonHex } from '@lictor/pki/internal';
 import { createTestCa } from '@lictor/pki/testing';
@@ -55,6 +56,26 @@ describe('an intermediate', () => {
     mesh.harness.clock.jumpWallClock(30 * DAY_MS);
     await lead();
     await replaced(old);
+    expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
+  });
+
+  it('is replaced when it was made by a clock that was ahead, and leaves say until then that they are not valid yet', async () => {
+    const { clock } = mesh.harness;
+    const first = signingKeyId();
+    clock.jumpWallClock(2 * DAY_MS);
+    await lead();
+    await replaced(first);
+    const ahead = signingKeyId();
+    clock.jumpWallClock(-2 * DAY_MS);
+    store.isDown = true;
+    await expect(mesh.leafFor('web')).rejects.toThrow('is down');
+    await expect.poll(messages).toContain('a certificate of the CA is not valid yet');
+    store.isDown = false;
+    await clock.advance(100);
+    const { value } = await mesh.ca.sign(await mesh.harness.csr(mesh.harness.serviceId('web')), allowAll);
+    expect(Date.parse(value.ValidAfter) - clock.now()).toBeGreaterThan(DAY_MS);
+    await clock.advance(5000);
+    await replaced(ahead);
     expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
   });
 
@@ -187,5 +208,26 @@ describe('a retired root', () => {
       await mesh.leafFor('web');
     }
     expect(record).toHaveBeenCalledTimes(1);
+  });
+});
+
+describe('a root from the future', () => {
+  it('is replaced when a leaf is requested', async () => {
+    await mesh.ca.start();
+    const { ID } = mesh.harness.activeRoot();
+    mesh.harness.clock.jumpWallClock(-2 * DAY_MS);
+    await mesh.leafFor('web');
+    await expect.poll(messages).toContain('root certificate was not valid yet and has been renewed');
+    expect(mesh.harness.activeRoot().ID).not.toBe(ID);
+    await mesh.harness.clock.advance(100);
+    expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
+  });
+
+  it('stays when a root made by this clock would be of no use by the other', async () => {
+    await mesh.ca.start();
+    mesh.harness.clock.jumpWallClock(-20 * 365 * DAY_MS);
+    await mesh.leafFor('web');
+    await expect.poll(messages).toContain('a certificate of the CA is not valid yet');
+    expect(mesh.harness.roots()).toHaveLength(1);
   });
 });

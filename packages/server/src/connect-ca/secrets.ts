@@ -21,19 +21,11 @@ export function restoreCaSecrets(config: RawCaConfig, stored: RawCaConfig, secre
   return mapSecrets(config, secretKeys, (path, value) => (value === HIDDEN && storedSecrets.has(path) ? storedSecrets.get(path) : value));
 }
 
-/**
- * Returns the texts under the secret keys, also in the forms that they have in JSON and in a URL. The longest come first, so that a secret
- * which contains another one is redacted as a whole.
- */
+/** Returns the texts under the secret keys, also in the forms that they have in JSON and in a URL. */
 export function secretValuesOf(config: RawCaConfig, secretKeys: SecretKeys): readonly string[] {
   const texts = secretsOf(config, secretKeys).flatMap(([, value]) => textsIn(value));
   const forms = texts.flatMap((text) => [text, JSON.stringify(text).slice(1, -1), encodeURIComponent(text.toWellFormed())]);
-  return [...new Set(forms)].toSorted((a, b) => b.length - a.length);
-}
-
-/** Replaces each of the `secretValuesOf` a configuration in a message. */
-export function redactSecrets(message: string, secretValues: readonly string[]): string {
-  return secretValues.reduce((text, secret) => text.replaceAll(secret, HIDDEN), message);
+  return [...new Set(forms)];
 }
 
 function secretsOf(config: RawCaConfig, secretKeys: SecretKeys): readonly (readonly [path: string, value: unknown])[] {

@@ -13,6 +13,7 @@ interface Issued {
   readonly serverName: string;
   readonly secureContext: SecureContext;
   readonly rootId: string | undefined;
+  readonly validFromMs: number;
   readonly renewAtMs: number;
 }
 
@@ -32,11 +33,12 @@ export class ServerCertificate {
     return this.#issued?.serverName === serverName ? this.#issued.secureContext : undefined;
   }
 
-  /** Requests a new certificate when there is none, when half of its lifetime is over, or when the root has changed. It never rejects. */
+  /** Requests a new certificate unless there is one of the active root in the first half of its lifetime. It never rejects. */
   async refresh(): Promise<void> {
     const { clock, store, logger } = this.#context;
     const rootId = readActiveRoot(store.reader())?.ID;
-    const isFresh = this.#issued !== undefined && this.#issued.rootId === rootId && clock.now() < this.#issued.renewAtMs;
+    const issued = this.#issued;
+    const isFresh = issued !== undefined && issued.rootId === rootId && clock.now() >= issued.validFromMs && clock.now() < issued.renewAtMs;
     if (isFresh || clock.monotonic() < this.#nextAttemptMs) return;
     this.#nextAttemptMs = clock.monotonic() + RETRY_MS;
     try {
@@ -56,6 +58,8 @@ export class ServerCertificate {
       allowAll,
     );
     const secureContext = createSecureContext({ cert: value.CertPEM, key: key.pem.reveal() });
-    return { serverName, secureContext, renewAtMs: (clock.now() + Date.parse(value.ValidBefore)) / 2 };
+    // A provider whose clock is ahead would give no better certificate, so only a clock that is set back makes this one too new.
+    const validFromMs = Math.min(clock.now(), Date.parse(value.ValidAfter));
+    return { serverName, secureContext, validFromMs, renewAtMs: (clock.now() + Date.parse(value.ValidBefore)) / 2 };
   }
 }

@@ -22,6 +22,8 @@ const builtinFields = schema.object({
   DisableCrossSigning: schema.boolean(),
 });
 
+export const BUILTIN_CONFIG_KEYS: readonly string[] = [...Object.keys(builtinFields.fields), 'test_state'];
+
 /** @throws PkiError invalid-config, also for an unusable key or root */
 export function parseBuiltinCaConfig(raw: RawCaConfig): BuiltinCaConfig {
   const fields = decodeCaConfig(builtinFields, raw);

@@ -16,7 +16,7 @@ import { colonHex } from '../../hex.ts';
 import { generatePrivateKey, parsePrivateKey } from '../../keys/index.ts';
 import { trustDomainOf } from '../../spiffe/index.ts';
 import type { CaProvider, CaProviderOptions, CaProviderState, LeafSigningRequest } from '../provider.ts';
-import { type BuiltinCaConfig, parseBuiltinCaConfig } from './config.ts';
+import { BUILTIN_CONFIG_KEYS, type BuiltinCaConfig, parseBuiltinCaConfig } from './config.ts';
 import type { BuiltinCaRecord, BuiltinCaStore } from './store.ts';
 
 export const BUILTIN_PROVIDER = 'consul';
@@ -49,6 +49,8 @@ interface Configured {
 /** The CA whose key is stored in the servers' replicated state (the provider `consul` in Consul). */
 export class BuiltinCaProvider implements CaProvider {
   readonly secretConfigKeys?: readonly string[] = ['PrivateKey'];
+  /** A subclass may read further keys, so they are known only for this class itself. */
+  readonly configKeys?: readonly string[] | undefined = this.constructor === BuiltinCaProvider ? BUILTIN_CONFIG_KEYS : undefined;
   /** There is no limit, because the provider waits only for its store and for the generation of a key, which is slow on a busy machine. */
   readonly callTimeoutMs?: number = Number.POSITIVE_INFINITY;
   readonly #dependencies: BuiltinCaDependencies;

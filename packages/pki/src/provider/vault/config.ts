@@ -59,6 +59,8 @@ const vaultFields = schema.object({
 });
 type VaultFields = schema.Infer<typeof vaultFields>;
 
+export const VAULT_CONFIG_KEYS: readonly string[] = Object.keys(vaultFields.fields);
+
 /**
  * Parses Consul's settings for Vault, in the spelling of the API or of configuration files.
  * @param environment supplies `VAULT_ADDR` and the other variables of Vault's own client for settings that are absent

@@ -5,7 +5,7 @@ import { encodePem } from '../../pem/index.ts';
 import { formatSpiffeId, trustDomainOf } from '../../spiffe/index.ts';
 import type { CaProvider, CaProviderOptions, LeafSigningRequest } from '../provider.ts';
 import { hasStatus, VaultClient } from './client.ts';
-import { parseVaultCaConfig, VAULT_PROVIDER, type VaultCaConfig } from './config.ts';
+import { parseVaultCaConfig, VAULT_CONFIG_KEYS, VAULT_PROVIDER, type VaultCaConfig } from './config.ts';
 import { checkCredentialFiles } from './credential-files.ts';
 import { Intermediate } from './intermediate.ts';
 import { isMissingIssuer, type Issuer } from './issuers.ts';
@@ -35,6 +35,7 @@ interface Rooted {
 
 /** The CA whose keys are in two PKI secrets engines of HashiCorp Vault: one for the root, and one for the intermediate that signs leaves. */
 export class VaultCaProvider implements CaProvider {
+  readonly configKeys = VAULT_CONFIG_KEYS;
   readonly #deps: VaultDependencies;
   #configured: Configured | undefined;
   #rooted: Rooted | undefined;
