@@ -21,6 +21,7 @@ export { BUILTIN_PROVIDER, builtinRecordIdOf, COMMON_CA_CONFIG_KEYS, parseBuilti
 export { decodeCaConfig } from './provider/config.ts';
 export { type CaPlugin, pluginCaProvider, vaultCaProvider } from './provider/factories.ts';
 export { lazyCaProvider } from './provider/lazy.ts';
+export { SECRET_LOGIN_PARAMS } from './provider/vault/auth-method.ts';
 export { parseVaultCaConfig, VAULT_PROVIDER } from './provider/vault/config.ts';
 export type { SignedStsRequest } from './provider/vault/ports.ts';
 export { DEFAULT_PARTITION, maybeParseSpiffeId, sameSpiffeId, trustDomainOf } from './spiffe/index.ts';

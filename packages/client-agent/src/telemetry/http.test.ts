@@ -93,7 +93,14 @@ describe('secrets (CVE-2020-28053)', () => {
     const addresses = ['10.0.0.1', `provider=aws region=eu secret_access_key=${canary} tag_key=a`];
     const lan = { ...base.gossip.lan, join: { ...base.gossip.lan.join, addresses } };
     const gossip = { ...base.gossip, lan, encryptKey: new Secret(canary) };
-    const caConfig = { PrivateKey: canary, Token: canary, Nested: { secret_id: canary }, LeafCertTTL: '72h' };
+    const shown = { LeafCertTTL: '72h', PrivateKeyType: 'rsa', Params: { secret_id_file_path: '/etc/secret' } };
+    const caConfig = {
+      PrivateKey: canary,
+      Token: canary,
+      Nested: { secret_id: canary, jwt: canary },
+      Address: `https://u:${canary}@v`,
+      ...shown,
+    };
     const lines: string[] = [];
     const logs = new LogHub({
       level: 'trace',
@@ -119,7 +126,7 @@ describe('secrets (CVE-2020-28053)', () => {
     const self = (await (await api.request('/v1/agent/self')).json()) as {
       DebugConfig: { ConnectCAConfig: object; RetryJoinLAN: string[] };
     };
-    expect(self.DebugConfig.RetryJoinLAN).toEqual(['10.0.0.1', 'provider=aws region=eu secret_access_key=hidden tag_key=hidden']);
-    expect(self.DebugConfig.ConnectCAConfig).toMatchObject({ PrivateKey: 'hidden', LeafCertTTL: '72h' });
+    expect(self.DebugConfig.RetryJoinLAN).toEqual(['10.0.0.1', 'provider=aws region=eu secret_access_key=hidden tag_key=a']);
+    expect(self.DebugConfig.ConnectCAConfig).toMatchObject({ PrivateKey: 'hidden', ...shown });
   });
 });

@@ -1,3 +1,4 @@
+import { hideInText } from '@lictor/base';
 import { fields } from '@lictor/mesh/internal';
 import { schema } from '@lictor/protocol';
 import { fetchJson } from './json.ts';
@@ -49,7 +50,7 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
         url: urlBelow(api, '/apis/authentication.k8s.io/v1/tokenreviews'),
         body: JSON.stringify({ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec }),
       }).catch(refuseWithin('token review failed'));
-      if (status.error !== '') refuse(`lookup failed: ${status.error.replaceAll(token, '<hidden>').replaceAll(reviewerToken, '<hidden>')}`);
+      if (status.error !== '') refuse(`lookup failed: ${hideInText(status.error, [token, reviewerToken])}`);
       if (!status.authenticated) refuse('lookup failed: service account jwt not valid');
       // An authenticator that ignores audiences also reports success, so the TokenReview API requires its clients to check the returned
       // audiences.

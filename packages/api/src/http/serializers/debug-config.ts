@@ -1,12 +1,17 @@
-import { joinHostPort } from '@lictor/base';
+import { hideUrlPassword, joinHostPort } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config';
 import { hideDiscoverySecrets } from '@lictor/config/internal';
+import { COMMON_CA_CONFIG_KEYS, SECRET_LOGIN_PARAMS } from '@lictor/pki/internal';
 import { formatDuration, Secret } from '@lictor/protocol';
+import { foldKey } from '@lictor/protocol/internal';
 import type { BuildInfo } from '../deps.ts';
 
 const HIDDEN = 'hidden';
 /** Matches names in free-form configuration whose values are credentials. */
 const SECRET_KEY = /token|secret|password|privatekey|private_key|encrypt|credential/i;
+/** Matches those of them that only describe a credential, or name its file. */
+const PUBLIC_KEY = /(?:path|file|type|bits)$/i;
+const OWN_CA_PROVIDERS = ['consul', 'vault', 'aws-pca'];
 
 /**
  * The configuration in force with Consul's names, as DebugConfig of GET /v1/agent/self. It never contains credentials: tokens are shown as
@@ -185,13 +190,17 @@ function addressText(address: ListenAddress): string {
   return 'socketPath' in address ? `unix://${address.socketPath}` : `tcp://${joinHostPort(address.host, address.port)}`;
 }
 
-/** Hides every value for a provider other than the built-in one, because only that provider knows which of its keys are secret. */
+/** Only a plug-in knows which of its own keys are secret, so all of them are hidden. */
 function caConfigJson({ caProvider, caConfig }: RuntimeConfig['connect']): unknown {
-  return caProvider === 'consul' ? hideSecrets(caConfig) : Object.fromEntries(Object.keys(caConfig).map((key) => [key, HIDDEN]));
+  if (OWN_CA_PROVIDERS.includes(caProvider)) return hideSecrets(caConfig);
+  const isCommon = (key: string): boolean => COMMON_CA_CONFIG_KEYS.some((common) => foldKey(common) === foldKey(key));
+  return Object.fromEntries(Object.entries(caConfig).map(([key, value]) => [key, isCommon(key) ? value : HIDDEN]));
 }
 
 function hideSecrets(value: unknown, key = ''): unknown {
-  if (value instanceof Secret || (SECRET_KEY.test(key) && value !== '' && value !== null)) return HIDDEN;
+  const isSecret = SECRET_LOGIN_PARAMS.some((name) => foldKey(name) === foldKey(key)) || (SECRET_KEY.test(key) && !PUBLIC_KEY.test(key));
+  if (value instanceof Secret || (isSecret && value !== '' && value !== null)) return HIDDEN;
+  if (typeof value === 'string') return hideUrlPassword(value);
   if (Array.isArray(value)) return value.map((item) => hideSecrets(item));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, hideSecrets(item, name)]));

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { hideUrlPassword } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
 import { CheckTls } from '@lictor/client-agent/internal';
 import type { Logger } from '@lictor/protocol';
@@ -24,7 +25,7 @@ export function runHandler(handler: WatchHandler, change: Change, io: Io, logger
 
 /** Names a handler for logs, without the password in its URL. */
 export function nameOf(handler: WatchHandler): string {
-  return handler.kind === 'http' ? handler.url.replace(/(\/\/[^/?#:]*):[^/?#]*@/, '$1:***@') : handler.words.join(' ');
+  return handler.kind === 'http' ? hideUrlPassword(handler.url) : handler.words.join(' ');
 }
 
 async function runScript(handler: Extract<WatchHandler, { kind: 'script' }>, change: Change, io: Io, logger: Logger): Promise<void> {

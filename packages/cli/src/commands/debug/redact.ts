@@ -7,9 +7,9 @@ const SECRET_PATTERNS = [
   // The output of a check or watch script is hidden whole, because it can contain anything, such as the KV values that the script was
   // given.
   /( (?:output|handler)=).*/g,
-  /(:\/\/)[^\s/"]+(?=@)/g,
+  /(:\/\/)(?![\w.-]+(?::\d+)?[?#])[^\s/"]+(?=@)/g,
   /((?:token|secret(?:id)?|password|api[_-]?key)=)(?:"[^"]*"|[^\s&"]+)/gi,
-  /(PRIVATE KEY-----)[^-]+/g,
+  /((?<!END [A-Z ]{0,20})PRIVATE KEY-----)[^-]+/g,
 ];
 /**
  * Shorter tokens are not searched for. A token such as `root` is also a word, and hiding that word everywhere would give the token away.

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
+import { hideUrlPassword } from '@lictor/base';
 import { malformedAnswerText, refusedAnswerBytes, requestOutside, webProxyFor } from '@lictor/base/system';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
@@ -34,7 +35,7 @@ interface Hop {
 export function createHttpProbe(context: ProbeContext): Probe {
   const { definition } = context;
   const method = definition.Method === '' ? 'GET' : definition.Method;
-  const shown = withoutPassword(definition.HTTP);
+  const shown = hideUrlPassword(definition.HTTP);
   return async (signal) => {
     const deadline = startDeadline(context.clock, timeoutMs(definition), signal);
     try {
@@ -161,11 +162,6 @@ function readBody(response: HttpAnswer, outputMaxBytes: number): Promise<string>
     response.once('error', finish);
     response.once('end', finish);
   });
-}
-
-/** Hides the password of a URL, as Go's HTTP client does in its errors: more people can read a check's output than its definition. */
-function withoutPassword(target: string): string {
-  return target.replace(/(\/\/[^/?#:]*):[^/?#]*@/, '$1:***@');
 }
 
 function errorText(target: string, method: string, deadline: Deadline, error: unknown): string {

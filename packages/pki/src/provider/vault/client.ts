@@ -1,4 +1,4 @@
-import { isObject, messageOf } from '@lictor/base';
+import { hideInText, isObject, messageOf } from '@lictor/base';
 import { type Clock, formatDuration, type Secret } from '@lictor/protocol';
 import { PkiError } from '../../errors.ts';
 import type { HttpAnswer, HttpRequest, HttpTransport } from './ports.ts';
@@ -151,7 +151,7 @@ function redirected(request: HttpRequest, { location }: HttpAnswer): HttpRequest
 function reasonOf(body: string, secrets: readonly string[]): string {
   const json = maybeParseJson(body);
   const errors: readonly unknown[] = isObject(json) && Array.isArray(json['errors']) ? json['errors'] : [];
-  const text = secrets.reduce((rest, secret) => rest.replaceAll(secret, '<hidden>'), errors.join('; '));
+  const text = hideInText(errors.join('; '), secrets);
   return text
     .slice(0, MAX_REASON_LENGTH)
     .replace(/^\d+ errors? occurred:\s+\* /, '')

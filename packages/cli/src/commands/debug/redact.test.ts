@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { redact } from './redact.ts';
+
+it.each([
+  ['http://ada:canary@web/a', 'http://<hidden>@web/a'],
+  ['http://web:80?mail=ada@example.com', 'http://web:80?mail=ada@example.com'],
+  [
+    '-----BEGIN EC PRIVATE KEY-----canary-----END EC PRIVATE KEY----- in /etc/key.pem',
+    '-----BEGIN EC PRIVATE KEY-----<hidden>-----END EC PRIVATE KEY----- in /etc/key.pem',
+  ],
+  ['tag_key=role token_path=/run/token', 'tag_key=role token_path=/run/token'],
+])('a debug bundle shows %j as %j', (text, shown) => {
+  expect(redact(text, '')).toBe(shown);
+});
