@@ -211,6 +211,7 @@ export {
   checkType,
   collectChecks,
   DEFAULT_OUTBOUND_PORT,
+  defaultSidecarChecks,
   destinationOf,
   destinationServerName,
   expandSidecar,

@@ -1,5 +1,7 @@
+import { assignCheckIds, defaultSidecarChecks } from '@lictor/mesh/internal';
 import { checkDefinition, type HealthCheck, schema } from '@lictor/protocol';
 import { healthCheck, nodeService } from '@lictor/protocol/internal';
+import { createCheckRow } from '../local/rows.ts';
 import type { StoredCheck, StoredCheckState, StoredRows, StoredService } from './persistence.ts';
 
 // This file reads the registrations that an agent of Consul 1.8 to 1.21 has stored.
@@ -36,12 +38,28 @@ export function parseConsulFiles(files: readonly ConsulFile[]): StoredRows & { r
           return [];
         }
       });
+  const [services, checks] = [parseFolder('services', parseService), parseFolder('checks', parseCheck)];
   return {
-    services: parseFolder('services', parseService),
-    checks: parseFolder('checks', parseCheck),
+    services,
+    checks: [...checks, ...services.flatMap((service) => missingDefaultChecks(service, checks))],
     checkStates: parseFolder('checks/state', parseCheckState),
     damaged,
   };
+}
+
+/**
+ * At each start Consul gives every stored sidecar the default checks, and deletes the files that have their IDs. So a sidecar lacks them
+ * unless a check from its registration still has a file. Checks that were added later, such as maintenance mode, have other IDs.
+ */
+function missingDefaultChecks({ service, token }: StoredService, stored: readonly StoredCheck[]): StoredCheck[] {
+  if (service.LocallyRegisteredAsSidecar !== true) return [];
+  const ownId = `service:${service.ID}`;
+  if (stored.some(({ check }) => [ownId, `${ownId}:1`, `${ownId}:2`].includes(check.CheckID))) return [];
+  return assignCheckIds(service, defaultSidecarChecks(service)).map((definition) => ({
+    token,
+    definition,
+    check: createCheckRow('', definition, service, undefined, 'service'),
+  }));
 }
 
 function parseService(json: unknown): StoredService {

@@ -3,6 +3,7 @@ export { validateNodeMeta, validateServiceMeta, validateWeights } from './metada
 export { assignCheckIds, collectChecks, type NormalisedService, normaliseProxy, normaliseService } from './normalise.ts';
 export {
   allocateSidecarPort,
+  defaultSidecarChecks,
   expandSidecar,
   SIDECAR_MAX_PORT,
   SIDECAR_MIN_PORT,

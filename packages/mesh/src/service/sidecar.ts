@@ -35,7 +35,7 @@ export function expandSidecar(parent: ServiceDefinition, allocatedPort: number |
   const port = needsPort && allocatedPort !== 'auto' ? allocatedPort : service.Port;
   const placed = { ...service, Port: port };
   const own = collectChecks(definition);
-  return { service: placed, checks: own.length > 0 ? own : defaultChecks(owner, placed) };
+  return { service: placed, checks: own.length > 0 ? own : defaultSidecarChecks(placed) };
 }
 
 /**
@@ -98,8 +98,10 @@ function destinationOf(owner: NodeService, sidecar: NodeService): Partial<NodeSe
   };
 }
 
-function defaultChecks(owner: NodeService, sidecar: NodeService): CheckDefinition[] {
-  const alias = decode(checkDefinition, { Name: `Connect Sidecar Aliasing ${owner.ID}`, AliasService: owner.ID });
+/** The checks of a sidecar whose definition has none. */
+export function defaultSidecarChecks(sidecar: NodeService): CheckDefinition[] {
+  const ownerId = sidecar.ID.slice(0, -SIDECAR_SUFFIX.length);
+  const alias = decode(checkDefinition, { Name: `Connect Sidecar Aliasing ${ownerId}`, AliasService: ownerId });
   if (sidecar.Port === 0) return [alias];
   const host = sidecar.Address === '' ? sidecar.Proxy.LocalServiceAddress : sidecar.Address;
   const listening = decode(checkDefinition, { Name: 'Connect Sidecar Listening', TCP: joinHostPort(host, sidecar.Port) });
