@@ -52,11 +52,11 @@ export class PoolCodec {
 const PEER_CANNOT_READ =
   'the peer cannot decrypt what this member sends: it has another gossip encryption key, or none, or another label (compare `keyring -list` on both)';
 
-/** Compresses on the thread pool. Returns undefined if this saves nothing. */
+/** Compresses on the thread pool. Returns undefined if this saves nothing, or more than a reader believes. */
 async function deflate(bytes: Uint8Array): Promise<Uint8Array | undefined> {
   if (bytes.length < MIN_BYTES) return undefined;
   const deflated = await promisify(deflateRaw)(bytes);
-  return deflated.length < bytes.length ? deflated : undefined;
+  return deflated.length < bytes.length && bytes.length <= MAX_RATIO * deflated.length ? deflated : undefined;
 }
 
 /** Stops at `maxBytes` or at the maximum ratio. @throws GossipError `malformed` */
