@@ -13,7 +13,7 @@ const packr = new Packr({ ...MSGPACK_OPTIONS, copyBuffers: false });
 
 /** Room for one command of the maximum size (`maxCommandBytes`) and its envelope. */
 export const MAX_FRAME_BYTES = 9 * 1024 * 1024;
-const MAX_MESSAGES = 4096;
+export const MAX_MESSAGES = 4096;
 const MAX_ID_LENGTH = 256;
 
 const TYPES: readonly MessageType[] = [

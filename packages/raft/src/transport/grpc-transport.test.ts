@@ -9,7 +9,7 @@ import type { SnapshotMeta } from '../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { SnapshotReceiver, StoredSnapshot } from '../driver/ports.ts';
-import { encodeFrame } from './codec.ts';
+import { encodeFrame, MAX_MESSAGES } from './codec.ts';
 import { GrpcTransport, type GrpcTransportOptions, type RaftCall } from './grpc-transport.ts';
 import { EXCHANGE, METADATA } from './protocol.ts';
 import { listening, type Listening } from './testing/listening.ts';
@@ -337,4 +337,11 @@ describe('a snapshot', () => {
     expect(await a.transport.sendSnapshot(snapshotMessage, storedSnapshot())).toBe(false);
     expect(await a.transport.sendSnapshot({ ...snapshotMessage, to: 'unknown' }, storedSnapshot())).toBe(false);
   });
+});
+
+it('sends no more messages in a frame than a peer takes', async () => {
+  const [a, b] = await pair();
+  await sendUntil(a, heartbeat('a', 'b', 0), () => b.received.length > 0);
+  for (let round = 1; round <= MAX_MESSAGES + 1; round++) a.transport.send(heartbeat('a', 'b', round));
+  await until(() => rounds(b).filter((round) => round > 0).length === MAX_MESSAGES + 1);
 });

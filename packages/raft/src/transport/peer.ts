@@ -4,7 +4,7 @@ import { entryBytes, type NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';
 import { CommitNotices } from './commit-notices.ts';
-import { encodeFrame } from './codec.ts';
+import { encodeFrame, MAX_MESSAGES } from './codec.ts';
 import { EXCHANGE } from './protocol.ts';
 import { sendSnapshot } from './snapshot-stream.ts';
 
@@ -135,7 +135,7 @@ export class Peer {
     let bytes = 0;
     for (const message of this.#queue) {
       const size = sizeOf(message);
-      if (count > 0 && bytes + size > FRAME_BYTES) break;
+      if (count === MAX_MESSAGES || (count > 0 && bytes + size > FRAME_BYTES)) break;
       bytes += size;
       count++;
     }
