@@ -444,3 +444,9 @@ describe('node_proxy', () => {
     expect(failure(() => load(`node_proxy { enabled = true }\n${other}`)).message).toContain(message);
   });
 });
+
+it('warns of a kv_max_value_size that the servers cannot reach', () => {
+  const warningsAt = (bytes: number) => loadTexts({ '/a.hcl': `limits { kv_max_value_size = ${bytes} }` }).warnings;
+  expect(warningsAt(2 * 1024 * 1024)).toEqual([]);
+  expect(warningsAt(10_000_000)).toEqual([expect.stringContaining('limits.kv_max_value_size has no effect above 2097152')]);
+});

@@ -28,6 +28,8 @@ const SCRIPTS_WARNING =
   'enable_script_checks without ACLs and without allow_write_http_from: any program that reaches the HTTP API can run commands on this machine. Use enable_local_script_checks, which runs only the scripts of configuration files.';
 const EXEC_WARNING =
   'disable_remote_exec = false without ACLs that deny by default: any program that reaches the HTTP API of any agent can run commands on this machine.';
+/** The limit of an entry of the servers' log. */
+const LOG_ENTRY_BYTES = 2 * 1024 * 1024;
 
 export interface Validation {
   readonly raw: RawReader;
@@ -58,6 +60,11 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
     warnings.push(SCRIPTS_WARNING);
   if (config.snapshots !== undefined && !config.server) warnings.push('snapshots has no effect on a client agent: only servers take them');
   if (config.enableRemoteExec === true && enforcedDefaultPolicy(config) !== 'deny') warnings.push(EXEC_WARNING);
+  if (config.limits.kvMaxValueBytes > LOG_ENTRY_BYTES) {
+    warnings.push(
+      `limits.kv_max_value_size has no effect above ${LOG_ENTRY_BYTES}: the servers refuse a write that is larger with its key`,
+    );
+  }
   if (config.clientAddresses.length === 0) {
     warnings.push('client_addr is empty: nothing listens for DNS, HTTP, HTTPS and gRPC');
   }
