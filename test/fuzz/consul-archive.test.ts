@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runToEnd } from '../../packages/base/src/index.ts';
 import { LictorError } from '../../packages/protocol/src/index.ts';
 import { FakeClock, seededRandom } from '../../packages/protocol/src/testing.ts';
 import { encodeImported, openArchive } from '../../packages/server/src/consul-archive/open.ts';
 import { recordsAsJson } from '../../packages/server/src/consul-archive/record-json.ts';
 import { archiveOf } from '../../packages/server/src/consul-archive/testing/archives.ts';
-import { readArchive } from '../../packages/server/src/fsm/snapshot/archive.ts';
+import { isConsulState, readArchive } from '../../packages/server/src/fsm/snapshot/archive.ts';
 import { skipMsgpack } from '../../packages/server/src/msgpack/walk.ts';
 import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';
 import { decodeSnapshotNow } from '../../packages/server/src/testing/store.ts';
@@ -80,10 +81,10 @@ describe('a mutated state of Consul', () => {
     const deps = { clock: new FakeClock(), random: seededRandom(1), present: () => server.store.reader() };
     await fc.assert(
       fc.asyncProperty(states, async (state) => {
-        const opened = await openArchive(await archiveOf(state), deps).catch(expectRefusal);
-        if (opened?.format === 'consul') decodeSnapshotNow(runToEnd(encodeImported(opened.imported)));
+        const opened = await openArchive([await archiveOf(state)], deps, buffer).catch(expectRefusal);
+        if (opened?.format === 'consul') decodeSnapshotNow(Buffer.concat([...encodeImported(opened.imported)]));
         try {
-          for (const record of recordsAsJson(state)) JSON.stringify(record);
+          for await (const record of recordsAsJson(Readable.from([state]), isConsulState(state))) JSON.stringify(record);
         } catch (error) {
           expectRefusal(error);
         }

@@ -8,6 +8,7 @@ export { hideInText, hideUrlPassword } from './hide-in-text.ts';
 export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';
 export { lazyPromise, lazyValue } from './lazy-value.ts';
 export { type InTurn, oneAtATime } from './one-at-a-time.ts';
+export { type Part, type Parts, partsOf } from './parts.ts';
 export * from './ports/index.ts';
 export { seededRandom } from './seeded-random.ts';
 export { shareCalls } from './share-calls.ts';

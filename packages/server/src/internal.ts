@@ -45,7 +45,14 @@ export { inspectDataDir, type Survivor } from './consensus/recovery/inspect.ts';
 export { planRecovery, type RecoveryPlan } from './consensus/recovery/plan.ts';
 export type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from './federation/types.ts';
 export type { DatacenterDirectory, WanServer } from './forward/datacenters.ts';
-export { type CheckedSnapshot, checkSnapshot } from './fsm/snapshot/archive.ts';
+export {
+  type CheckedSnapshot,
+  checkSnapshot,
+  consumeArchive,
+  inspectArchive,
+  isConsulState,
+  verifyArchive,
+} from './fsm/snapshot/archive.ts';
 export { PEERING_GRPC } from './peering/grpc.ts';
 export type { PeeringPort } from './peering/manager.ts';
 export { countProxies } from './queries/usage.ts';

@@ -3,25 +3,30 @@ import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SnapshotDestination } from '@lictor/server';
 
+/** Each read waits for a turn of the event loop, so the default of 64 KiB is slow on a busy server. */
+const READ_BYTES = 512 * 1024;
+
 /** Keeps snapshots as files that only the agent's user can read, because they hold the secrets of tokens and the CA's keys. */
 export function folderDestination(folder: string): SnapshotDestination {
   const locate = (name: string): string => join(folder, name);
+  const put = async (name: string, archive: Uint8Array | AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> => {
+    const partial = locate(`${name}.partial`);
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    try {
+      await writeFile(partial, archive, { mode: 0o600, flush: true, signal });
+      await rename(partial, locate(name));
+    } catch (error) {
+      // On a full disk the part would take the space that the next attempt needs.
+      await rm(partial, { force: true }).catch(() => undefined);
+      throw error;
+    }
+    await syncFolder(folder);
+  };
   return {
     locate,
-    put: async (name, archive, signal) => {
-      const partial = locate(`${name}.partial`);
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      try {
-        await writeFile(partial, archive, { mode: 0o600, flush: true, signal });
-        await rename(partial, locate(name));
-      } catch (error) {
-        // On a full disk the part would take the space that the next attempt needs.
-        await rm(partial, { force: true }).catch(() => undefined);
-        throw error;
-      }
-      await syncFolder(folder);
-    },
-    get: async (name, signal) => createReadStream(locate(name), { signal }),
+    put,
+    putStream: put,
+    get: async (name, signal) => createReadStream(locate(name), { signal, highWaterMark: READ_BYTES }),
     list: async (prefix) => (await readdir(folder)).filter((name) => name.startsWith(prefix)),
     delete: (name) => rm(locate(name), { force: true }),
   };

@@ -11,6 +11,7 @@ export function s3Destination({ keyPrefix, ...settings }: S3SnapshotStorage): Sn
   return {
     locate: (name) => `s3://${settings.bucket}/${folder}${name}`,
     put: async (name, archive, signal) => (await open()).put(folder + name, Readable.from([archive]), signal),
+    putStream: async (name, archive, signal) => (await open()).put(folder + name, archive, signal),
     get: async (name, signal) => (await open()).get(folder + name, signal),
     list: async (prefix, signal) => (await (await open()).list(folder + prefix, signal)).map(({ key }) => key.slice(folder.length)),
     delete: async (name, signal) => (await open()).delete(folder + name, signal),

@@ -1,14 +1,16 @@
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { open, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
 import { systemClock } from '@lictor/protocol/system';
-import { type CheckedSnapshot, checkSnapshot } from '@lictor/server/internal';
+import { verifyArchive } from '@lictor/server/internal';
 import { withErrorPrefix } from '../framework/command.ts';
 import { goFileError } from '../framework/data-source.ts';
 
-/** Reads a snapshot file and checks it as a server does before it restores one, so that all commands report the same errors. */
-export async function loadSnapshot(path: string, shownPath: string): Promise<CheckedSnapshot> {
-  return checkArchive(await readArchiveFile(path, shownPath));
-}
+/** Returns a new stream of a file's content at each call. */
+export type ArchiveFile = () => Readable;
+
+const READ_BYTES = 512 * 1024;
 
 /** Whether the path is that of an uncompressed state in a server's own snapshot folder. */
 export function isRawState(path: string): boolean {
@@ -23,16 +25,21 @@ export async function readRawMeta(statePath: string): Promise<object> {
   return withErrorPrefix('Error parsing meta.json from internal snapshot dir', async () => JSON.parse(text) as object);
 }
 
-export function readArchiveFile(path: string, shownPath: string): Promise<Uint8Array> {
+/** A pipe can be read only once, so its content is kept in memory. */
+export function openArchiveFile(path: string, shownPath: string): Promise<ArchiveFile> {
   return withErrorPrefix('Error opening snapshot file', async () => {
     try {
-      return await readFile(path);
+      await using file = await open(path);
+      if ((await file.stat()).isFile()) return () => createReadStream(path, { highWaterMark: READ_BYTES });
+      const content = await file.readFile();
+      return () => Readable.from([content]);
     } catch (error) {
       throw new Error(goFileError('open', shownPath, error), { cause: error });
     }
   });
 }
 
-export function checkArchive(archive: Uint8Array): Promise<CheckedSnapshot> {
-  return withErrorPrefix('Error reading snapshot', () => checkSnapshot(archive, systemClock));
+/** Checks a file as a server does before it restores one, so that all commands report the same errors. */
+export function checkArchive(archive: ArchiveFile): ReturnType<typeof verifyArchive> {
+  return withErrorPrefix('Error reading snapshot', () => verifyArchive(archive(), systemClock));
 }

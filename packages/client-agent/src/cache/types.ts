@@ -19,6 +19,7 @@ const SIMPLE_TYPES: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Operator.RaftGetConfiguration',
   'Operator.Usage',
   'Txn.Read',
+  'Snapshot.Download',
   'Snapshot.Save',
 ]);
 

@@ -4,7 +4,7 @@ import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 /** Servers extend the wait of a blocking query by up to this fraction, as in Consul. */
 const JITTER_FRACTION = 16;
 /** Methods without a timeout, because an archive may be large. Consul sends them outside of its RPC, also without a limit. */
-const UNLIMITED: ReadonlySet<RpcMethod> = new Set<RpcMethod>(['Snapshot.Save', 'Snapshot.Restore']);
+const UNLIMITED: ReadonlySet<RpcMethod> = new Set<RpcMethod>(['Snapshot.Save', 'Snapshot.Restore', 'Snapshot.Download', 'Snapshot.Upload']);
 
 /** The timeout of a call, ms; 0 means none. The time that a call blocks is added. */
 export function answerTimeoutMs(method: RpcMethod, { query }: CallOptions, limits: WaitLimits, clientTimeoutMs: number): number {

@@ -5,7 +5,6 @@ import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { signerOf, stubAwsEnvironment } from '../testing/aws.ts';
 import { type Answer, type Received, serve } from '../testing/server.ts';
-import { partsOf } from './parts.ts';
 import { openS3Store, type S3Settings } from './s3-store.ts';
 
 const MIB = 1024 * 1024;
@@ -100,19 +99,4 @@ describe('the S3 store', () => {
     expect(error).toHaveProperty('message', `cannot read s3://backups/a: ${expected}`);
     expect(inspect(error)).not.toContain('canary');
   });
-});
-
-it.each([
-  [[], ['.']],
-  [['ab', 'c'], ['abc.']],
-  [
-    ['a', 'bcdefg', ''],
-    ['abc', 'def', 'g.'],
-  ],
-])('cuts %j into the parts %j', async (chunks, expected) => {
-  const parts: string[] = [];
-  for await (const { bytes, isLast } of partsOf(Readable.from(chunks.map((chunk) => Buffer.from(chunk))), 3)) {
-    parts.push(Buffer.from(bytes).toString() + (isLast ? '.' : ''));
-  }
-  expect(parts).toEqual(expected);
 });

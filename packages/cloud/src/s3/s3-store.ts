@@ -1,7 +1,7 @@
 import { createHash, subtle } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import type { CompletedPart, S3Client, ServerSideEncryption } from '@aws-sdk/client-s3';
-import type { Steps } from '@lictor/base';
+import { type Part, partsOf, type Steps } from '@lictor/base';
 import { SliceQueue, systemClock } from '@lictor/base/system';
 import type { HttpRequest } from '@smithy/core/protocols';
 import type { AwsAccess } from '../aws/access.ts';
@@ -11,7 +11,6 @@ import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
 import { parseEndpoint } from '../http.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
-import { type Part, partsOf } from './parts.ts';
 
 /** S3 takes 10,000 parts, so an object can have 78 GiB. A few parts are in memory at a time. */
 const PART_BYTES = 8 * 1024 * 1024;

@@ -60,6 +60,7 @@ import type { InternalContract } from './internal-contract.ts';
 import type { PeeringContract } from './peering-contract.ts';
 import type { CallOptions } from './query.ts';
 import type { Idempotent, Read, Write } from './reply.ts';
+import type { Transfer } from './transfer.ts';
 
 /** Arguments shared by lists of nodes and instances. `filter` runs after ACL filtering. */
 export interface CatalogFilter {
@@ -305,6 +306,10 @@ export interface RpcContract
   /** The snapshot archive: a gzipped tar with the same files as Consul's. */
   'Snapshot.Save': Read<object, Uint8Array>;
   'Snapshot.Restore': Write<{ readonly archive: Uint8Array }, void>;
+  /** `Snapshot.Save` for any size. Each call of the transfer returns the next part, and an empty one at the end. */
+  'Snapshot.Download': Read<object, Transfer<Uint8Array>>;
+  /** `Snapshot.Restore` for any size. An empty part ends the archive, and its call returns the index of the restored state. */
+  'Snapshot.Upload': Write<object, Transfer<number>>;
 }
 
 export interface RaftConfiguration {

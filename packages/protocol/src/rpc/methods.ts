@@ -363,6 +363,8 @@ export const METHODS: MethodTable = {
     acl: required(({ operation }) => accessTo('keyring', operation === 'list' ? 'read' : 'write')),
   },
   'Snapshot.Save': { ...READ, isRequest: nothing, acl: required(() => accessTo('acl', 'write')) },
+  'Snapshot.Download': { ...READ, isRequest: nothing, acl: required(() => accessTo('acl', 'write')) },
+  'Snapshot.Upload': { ...WRITE, isRequest: nothing, acl: required(() => accessTo('acl', 'write')) },
   'Snapshot.Restore': { ...WRITE, isRequest: guard(object({ archive: bytes() })), acl: required(() => accessTo('acl', 'write')) },
 };
 

@@ -1,27 +1,40 @@
-import { mapInSteps } from '@lictor/base';
+import type { Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
-import { createMeta, sizeOf, type SnapshotMeta, writeArchive } from '../fsm/snapshot/archive.ts';
+import { createMeta, packArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
+import { BUFFERED_STATE_BYTES } from '../fsm/snapshot/format.ts';
 import { encodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { StateSnapshot, StateStore } from '../state/store.ts';
+import { restoreChunksTable } from '../state/tables/restore-chunks.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
 import type { Consensus } from './types.ts';
 
 export interface Backup {
   readonly meta: SnapshotMeta;
-  readonly archive: Uint8Array;
+  /** It is packed while it is read, which can be done once. */
+  readonly archive: AsyncIterable<Uint8Array>;
 }
+
+/** A backup may be restored into another cluster, whose servers are older, so it has no system metadata such as the feature level. */
+const LEFT_OUT: ReadonlySet<string> = new Set([systemMetadataTable.name, restoreChunksTable.name]);
 
 /** Packs this server's present state into an archive that `snapshot restore` takes. */
 export async function createBackup(store: StateStore, consensus: Pick<Consensus, 'term' | 'configuration'>, clock: Clock): Promise<Backup> {
-  const snapshot = store.snapshot();
-  const encoding = mapInSteps(encodeSnapshot(withoutMetadata(snapshot)), (slice) => slice);
-  const state = await new SliceQueue(clock).runNow(encoding);
-  const meta = createMeta(snapshot.appliedIndex, consensus.term, clock.now(), sizeOf(state), consensus.configuration());
-  return { meta, archive: await writeArchive({ meta, state }, clock) };
+  const { appliedIndex, tables } = store.snapshot();
+  const snapshot = { appliedIndex, tables: new Map([...tables].filter(([name]) => !LEFT_OUT.has(name))) };
+  const { size, slices } = await new SliceQueue(clock).runNow(measure(snapshot));
+  const meta = createMeta(appliedIndex, consensus.term, clock.now(), size, consensus.configuration());
+  return { meta, archive: packArchive(meta, { size, slices }, clock) };
 }
 
-/** Leaves out the system metadata, such as the feature level. A backup may be restored into another cluster, whose servers are older. */
-function withoutMetadata(snapshot: StateSnapshot): StateSnapshot {
-  return { ...snapshot, tables: new Map([...snapshot.tables].filter(([name]) => name !== systemMetadataTable.name)) };
+/** An archive states the size before the state. So a long state is encoded twice, which needs neither memory nor room on a disk. */
+function* measure(snapshot: Pick<StateSnapshot, 'appliedIndex' | 'tables'>): Steps<{ size: number; slices: Iterable<Uint8Array> }> {
+  const buffered: Uint8Array[] = [];
+  let size = 0;
+  for (const slice of encodeSnapshot(snapshot)) {
+    size += slice.length;
+    if (size <= BUFFERED_STATE_BYTES) buffered.push(slice);
+    yield;
+  }
+  return { size, slices: size <= BUFFERED_STATE_BYTES ? buffered : encodeSnapshot(snapshot) };
 }

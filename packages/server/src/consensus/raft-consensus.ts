@@ -1,3 +1,4 @@
+import type { Parts } from '@lictor/base';
 import {
   type Clock,
   LictorError,
@@ -329,7 +330,7 @@ export class RaftConsensus implements Consensus {
     return this.#leadership.onLeaderChange(listener);
   }
 
-  restore(state: Uint8Array, decoded?: DecodedSnapshot): Promise<number> {
+  restore(state: Uint8Array | Parts, decoded?: DecodedSnapshot): Promise<number> {
     return restoreThroughLog(state, { ...this.#deps, machine: this.#machine, propose: (command) => this.propose(command) }, decoded);
   }
 

@@ -1,12 +1,12 @@
 import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError, type Metrics, silentMetrics } from '@lictor/protocol';
 import type { Entry, StateMachine } from '@lictor/raft';
-import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
+import { commandPrefix, decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
 import { checksumOfChunks, collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
 import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
-import { type DecodedSnapshot, decodeSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
+import { decodeChunks, type DecodedSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
 import { UnknownToThisVersion } from '../fsm/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { cloneTableState, type TableState } from '../state/table-state.ts';
@@ -20,7 +20,6 @@ export interface AppliedCommand {
 }
 
 const OFFSET_BYTES = 8;
-/** The first bytes of every encoded restore.commit, whose first field is `type`. */
 const RESTORE_PREFIX = commandPrefix(RESTORE_COMMIT);
 const LAST = RESTORE_PREFIX.length - 1;
 
@@ -31,6 +30,8 @@ const LAST = RESTORE_PREFIX.length - 1;
  * then it keeps indexes rising, because blocking queries must never see one go back. Snapshots contain the offset.
  */
 export class RaftStateMachine implements StateMachine {
+  /** The restore that this server has begun last. */
+  latestRestoreId: string | undefined;
   readonly #fsm: Fsm;
   readonly #clock: Clock;
   readonly #metrics: Metrics;
@@ -72,10 +73,11 @@ export class RaftStateMachine implements StateMachine {
 
   /** @throws UnknownToThisVersion when the cluster uses features that this version does not know */
   async restore(state: AsyncIterable<Uint8Array>): Promise<void> {
-    const decoder = new SnapshotDecoder(ALL_TABLES);
+    // A server has written these bytes, so a limit could only keep the cluster from its own state.
+    const decoder = new SnapshotDecoder(ALL_TABLES, Infinity);
     let head: Buffer = Buffer.alloc(0);
     let offset: number | undefined;
-    const feed = (bytes: Uint8Array): Promise<void> => this.#slices.runNow(decoder.pushInSteps(bytes));
+    const feed = (bytes: Uint8Array): Promise<unknown> => this.#slices.runNow(decoder.pushInSteps(bytes));
     for await (const part of state) {
       if (offset !== undefined) {
         await feed(part);
@@ -146,7 +148,7 @@ export class RaftStateMachine implements StateMachine {
       throw new LictorError('rejected', 'the checksum of the restored chunks does not match');
     }
     try {
-      return await this.#slices.runNow(decodeSnapshot(chunks, ALL_TABLES));
+      return await this.#slices.runNow(decodeChunks(chunks, ALL_TABLES));
     } catch (thrown) {
       if (!hasFeature(this.#fsm.store.reader(), 'restores-are-checked')) throw thrown;
       throw new UnknownToThisVersion(`a restored backup (${LictorError.from(thrown).message})`);
@@ -170,9 +172,4 @@ function withOwnMetadata(restored: ReadonlyMap<string, TableState>, store: State
 function isRestore({ data }: Entry): boolean {
   // Comparing one byte first rules out almost every other command.
   return data[LAST] === RESTORE_PREFIX[LAST] && RESTORE_PREFIX.equals(data.subarray(0, RESTORE_PREFIX.length));
-}
-
-function commandPrefix(type: string): Buffer {
-  const bytes = Buffer.from(encodeCommand({ type, version: 1, timeMs: 0, body: 0 }));
-  return bytes.subarray(0, bytes.indexOf(type) + type.length);
 }

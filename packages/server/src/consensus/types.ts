@@ -1,3 +1,4 @@
+import type { Parts } from '@lictor/base';
 import type { RaftStats } from '@lictor/protocol';
 import type { RaftConfiguration } from '@lictor/protocol/internal';
 import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
@@ -65,7 +66,7 @@ export interface Consensus {
    * @param decoded What `state` decodes to, if the caller has encoded it itself
    * @returns The index of the restored state.
    */
-  restore(state: Uint8Array, decoded?: DecodedSnapshot): Promise<number>;
+  restore(state: Uint8Array | Parts, decoded?: DecodedSnapshot): Promise<number>;
   /** Adds a server, or changes its address or whether it votes. @throws LictorError */
   setServer(id: string, address: string, isVoter: boolean): Promise<void>;
   /** Removes a server from the membership. @throws LictorError `rejected` when the remaining servers could not elect a leader */

@@ -1,10 +1,8 @@
-import { mapInSteps, type Steps } from '@lictor/base';
+import type { Parts } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError, type Random } from '@lictor/protocol';
-import { joinInSteps, readArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
-import { MAX_RECORD_BYTES } from '../fsm/snapshot/format.ts';
+import type { Clock, Random } from '@lictor/protocol';
+import { consumeArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
 import { type DecodedSnapshot, encodeSnapshot } from '../fsm/snapshot/index.ts';
-import { MAX_ENTRY_VALUES, measureMsgpack } from '../msgpack/measure.ts';
 import type { StateReader } from '../state/types.ts';
 import { ConsulImporter, type ImportedState } from './import/importer.ts';
 
@@ -15,42 +13,32 @@ export interface OpenDeps {
   readonly present: () => StateReader;
 }
 
-export type OpenedArchive =
-  | { readonly format: 'lictor'; readonly meta: SnapshotMeta; readonly state: Uint8Array }
+export type OpenedArchive<Result> =
+  | { readonly format: 'lictor'; readonly meta: SnapshotMeta; readonly result: Result }
   | { readonly format: 'consul'; readonly meta: SnapshotMeta; readonly imported: ImportedState };
 
 /**
  * Verifies an archive of either format. Consul's state is converted while it is decompressed, and is never in memory as a whole.
+ * @param consume Reads a state of Lictor to its end, which comes only when the archive has been verified
  * @throws LictorError `rejected`
  */
-export async function openArchive(archive: Uint8Array, { clock, random, present }: OpenDeps): Promise<OpenedArchive> {
+export async function openArchive<Result>(
+  archive: Parts,
+  { clock, random, present }: OpenDeps,
+  consume: (state: AsyncIterable<Uint8Array>) => Promise<Result>,
+): Promise<OpenedArchive<Result>> {
   const importer = new ConsulImporter(random);
-  const { meta, state, isConsul } = await readArchive(archive, clock, (piece) => importer.push(piece));
-  if (!isConsul) return { format: 'lictor', meta, state };
-  return { format: 'consul', meta, imported: await new SliceQueue(clock).runNow(importer.finish(meta.Index, present())) };
+  const slices = new SliceQueue(clock);
+  const { meta, result } = await consumeArchive(archive, clock, async (state, isConsul) => {
+    if (!isConsul) return { result: await consume(state) };
+    for await (const piece of state) await slices.runNow(importer.push(piece));
+    return undefined;
+  });
+  if (result !== undefined) return { format: 'lictor', meta, ...result };
+  return { format: 'consul', meta, imported: await slices.runNow(importer.finish(meta.Index, present())) };
 }
 
-/**
- * Encodes imported tables as Lictor's own state, which is what the log carries. So only the leader converts, and all servers get the same rows.
- * @throws LictorError `rejected` when a row exceeds the limits within which the other servers decode
- */
-export function* encodeImported({ lastIndex, tables }: DecodedSnapshot): Steps<Uint8Array> {
-  const slices = yield* mapInSteps(encodeSnapshot({ appliedIndex: lastIndex, tables }), (slice) => slice);
-  // A record has fewer values than bytes, so only a long slice can hold one that is too large.
-  for (const [position, slice] of slices.entries()) {
-    if (slice.length <= MAX_ENTRY_VALUES) continue;
-    checkRecords(slice, position === 0);
-    yield;
-  }
-  return yield* joinInSteps(slices);
-}
-
-function checkRecords(slice: Uint8Array, hasHeader: boolean): void {
-  for (let start = hasHeader ? 0 : 1; start < slice.length; ) {
-    const end = measureMsgpack(slice, start);
-    if (typeof end === 'string' || end - start >= MAX_RECORD_BYTES) {
-      throw new LictorError('rejected', 'failed to restore snapshot of Consul: a row is too large for the servers');
-    }
-    start = end + 1;
-  }
+/** Encodes imported tables as Lictor's own state, which is what the log carries. So only the leader converts, and all servers get the same rows. */
+export function encodeImported({ lastIndex, tables }: DecodedSnapshot): Iterable<Uint8Array> {
+  return encodeSnapshot({ appliedIndex: lastIndex, tables });
 }

@@ -1,7 +1,7 @@
-import { runToEnd } from '@lictor/base';
+import type { Parts } from '@lictor/base';
 import type { RaftIndex } from '@lictor/protocol';
 import { sameValue } from '../fsm/catalog/same-content.ts';
-import { type DecodedSnapshot, decodeSnapshot } from '../fsm/snapshot/index.ts';
+import { type DecodedSnapshot, decodeStream } from '../fsm/snapshot/index.ts';
 import { StateStore } from '../state/store.ts';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
@@ -65,15 +65,15 @@ const NOT_CONTENT = new Set(['CreateIndex', 'ModifyIndex', 'Hash']);
  * Compares an archive with one of the running cluster. Both may have either format. It blocks the event loop, and is for the command line.
  * @throws LictorError `rejected`, as a restore of the archive would
  */
-export async function planRestore(archive: Uint8Array, running: Uint8Array, deps: Omit<OpenDeps, 'present'>): Promise<RestorePlan> {
+export async function planRestore(archive: () => Parts, running: Parts, deps: Omit<OpenDeps, 'present'>): Promise<RestorePlan> {
   const before = await load(running, new StateStore(), deps);
-  const after = await load(archive, before.store, deps);
+  const after = await load(archive(), before.store, deps);
   return { changes: COMPARED.map((compare) => compare(before.store, after.store)), notes: after.notes };
 }
 
-async function load(archive: Uint8Array, present: StateStore, deps: Omit<OpenDeps, 'present'>) {
-  const opened = await openArchive(archive, { ...deps, present: () => present.reader() });
-  const decoded: DecodedSnapshot = opened.format === 'consul' ? opened.imported : runToEnd(decodeSnapshot(opened.state, ALL_TABLES));
+async function load(archive: Parts, present: StateStore, deps: Omit<OpenDeps, 'present'>) {
+  const opened = await openArchive(archive, { ...deps, present: () => present.reader() }, (state) => decodeStream(state, ALL_TABLES));
+  const decoded: DecodedSnapshot = opened.format === 'consul' ? opened.imported : opened.result;
   const store = new StateStore();
   store.replace(decoded.tables, decoded.lastIndex);
   return { store, notes: opened.format === 'consul' ? opened.imported.notes : [] };

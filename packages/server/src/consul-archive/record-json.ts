@@ -2,9 +2,8 @@ import { runToEnd } from '@lictor/base';
 import { encodeConfigEntry } from '@lictor/mesh';
 import { schema } from '@lictor/protocol';
 import { jsonInteger } from '@lictor/protocol/internal';
-import { isConsulState } from '../fsm/snapshot/archive.ts';
 import { RECORD_TYPES } from '../fsm/snapshot/format.ts';
-import { decodeSnapshot } from '../fsm/snapshot/index.ts';
+import { decodeStream } from '../fsm/snapshot/index.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
 import { type ConsulRecord, MSGPACK_RECORDS, recordNameOf } from './read/records.ts';
@@ -17,23 +16,22 @@ export interface RecordJson {
   readonly Type: string;
 }
 
-const PIECE_BYTES = 256 * 1024;
 const ENCODERS = new Map(Object.entries(MSGPACK_RECORDS).map(([name, as]) => [name, schema.encoder<unknown>(as, 'catalog')] as const));
 
 /**
  * Yields the records of a state of either format, with all their secrets. It blocks the event loop, and is for the command line.
  * @throws LictorError `rejected` after the records before the damaged one
  */
-export function recordsAsJson(state: Uint8Array): Iterable<RecordJson> {
-  return isConsulState(state) ? consulRecords(state) : lictorRecords(state);
+export function recordsAsJson(state: AsyncIterable<Uint8Array>, isConsul: boolean): AsyncIterable<RecordJson> {
+  return isConsul ? consulRecords(state) : lictorRecords(state);
 }
 
-function* consulRecords(state: Uint8Array): Generator<RecordJson> {
+async function* consulRecords(state: AsyncIterable<Uint8Array>): AsyncGenerator<RecordJson> {
   const read: ConsulRecord[] = [];
   const reader = new ConsulStateReader({ onRecord: (record) => read.push(record), onUnknownField: () => undefined });
-  for (let start = 0; start < state.length; start += PIECE_BYTES) {
+  for await (const piece of state) {
     try {
-      runToEnd(reader.push(state.subarray(start, start + PIECE_BYTES)));
+      runToEnd(reader.push(piece));
     } finally {
       yield* read.splice(0).map(toJson);
     }
@@ -50,8 +48,8 @@ function toJson(record: ConsulRecord): RecordJson {
   return { Data: { Op: '', Datacenter: '', Entry, Token: '' }, Type };
 }
 
-function* lictorRecords(state: Uint8Array): Generator<RecordJson> {
-  const { tables } = runToEnd(decodeSnapshot(state, ALL_TABLES));
+async function* lictorRecords(state: AsyncIterable<Uint8Array>): AsyncGenerator<RecordJson> {
+  const { tables } = await decodeStream(state, ALL_TABLES);
   for (const { name: Table, schema: as } of ALL_TABLES) {
     const Type = recordNameOf(RECORD_TYPES.row(Table));
     // Config entries are stored as their JSON, and their schema has only the fields that all kinds share.

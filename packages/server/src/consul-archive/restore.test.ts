@@ -26,6 +26,15 @@ it("every server gets the rows and the ACL bootstrap of Consul's archive, above 
   }
 });
 
+it('a value that Consul has accepted with a raised kv_max_value_size is restored, and saved again', async ({ onTestFinished }) => {
+  const server = await createTestServer();
+  onTestFinished(() => server.stop());
+  const Value = Buffer.alloc(10_000_000, 'abc');
+  await server.port.call('Snapshot.Restore', { archive: await archiveOf(consulState([[2, { Key: 'a', Value }]])) });
+  await server.port.call('Snapshot.Restore', { archive: (await server.port.call('Snapshot.Save', {})).value });
+  expect(Value.equals(server.store.reader().get(kvTable, 'a')?.Value ?? Buffer.alloc(0))).toBe(true);
+});
+
 it("Consul's archive is refused while the cluster has servers of an earlier version", async ({ onTestFinished }) => {
   const server = await createTestServer({ featureLevel: 3 });
   onTestFinished(() => server.stop());

@@ -1,13 +1,15 @@
-import { isObject } from '@lictor/base';
+import { hasAt, isObject } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
-import { decodeMsgpack, encodeMsgpack } from '../msgpack/codec.ts';
+import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
+import { RESTORE_CHUNK } from './commands/restore.ts';
 import { maybeDecodeKvCommand } from './kv-command.ts';
 import type { Command } from './types.ts';
 
 /** Short entries share slabs of this size, because a buffer of its own costs more than encoding a command. */
 const SLAB_BYTES = 32 * 1024;
 const MAX_SHARED_BYTES = SLAB_BYTES / 8;
+const CHUNK_PREFIX = commandPrefix(RESTORE_CHUNK);
 
 let slab = Buffer.alloc(0);
 let slabUsedBytes = 0;
@@ -46,9 +48,16 @@ export function decodeCommand(bytes: Uint8Array): Command {
 function decodeAnyCommand(bytes: Uint8Array): Command {
   const fault = checkMsgpack(bytes);
   if (fault !== undefined) throw malformed(fault);
-  const value = decodeMsgpack(bytes);
+  // The chunks of a restore add up to a whole state, which must not be in memory once more.
+  const value = hasAt(bytes, 0, CHUNK_PREFIX) ? decodeMsgpackInPlace(bytes) : decodeMsgpack(bytes);
   if (!isCommand(value)) throw malformed('not a command');
   return value;
+}
+
+/** The first bytes of every encoded command of this type, whose first field is `type`. */
+export function commandPrefix(type: string): Buffer {
+  const bytes = Buffer.from(encodeMsgpack({ type, version: 1, timeMs: 0, body: 0 }));
+  return bytes.subarray(0, bytes.indexOf(type) + type.length);
 }
 
 function isCommand(value: unknown): value is Command {

@@ -20,6 +20,7 @@ import type { ProbeTarget } from '../autopilot/probes.ts';
 import type { MemberPool, ServerDirectory } from '../cluster/directory.ts';
 import { ConnectCa } from '../connect-ca/manager.ts';
 import { createBackup } from '../consensus/backup.ts';
+import { abandonEarlierRestore } from '../consensus/restore.ts';
 import { type LeaderTaskDeps, RetriedTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
@@ -169,6 +170,7 @@ export function createLeader(
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
+    new RetriedTask('abandoning an unfinished restore', () => abandonEarlierRestore(taskDeps), taskDeps),
     ...(acl === undefined ? [] : [acl]),
     sessionTimers,
     new TombstoneGc(tombstones, { ...deps, logger }),

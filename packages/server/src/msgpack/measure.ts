@@ -16,8 +16,8 @@ const FIXEXT_1 = 0xd4;
 const PROTO_KEY = Buffer.from('__proto__');
 
 /** Returns why the bytes are not exactly one msgpack value of the types that Lictor writes, or undefined when they are. */
-export function checkMsgpack(bytes: Uint8Array, maxValues = MAX_ENTRY_VALUES): string | undefined {
-  const end = measureMsgpack(bytes, 0, maxValues);
+export function checkMsgpack(bytes: Uint8Array, maxValues = MAX_ENTRY_VALUES, maxDepth = MAX_ENTRY_DEPTH): string | undefined {
+  const end = measureMsgpack(bytes, 0, maxValues, undefined, maxDepth);
   if (typeof end === 'string') return end;
   return end === bytes.length ? undefined : 'bytes after the value';
 }
@@ -28,7 +28,13 @@ export interface ValueCount {
 }
 
 /** Returns the end of the msgpack value at `start` without decoding it, or a string that says why it is rejected. */
-export function measureMsgpack(bytes: Uint8Array, start: number, maxValues = MAX_ENTRY_VALUES, count?: ValueCount): number | string {
+export function measureMsgpack(
+  bytes: Uint8Array,
+  start: number,
+  maxValues = MAX_ENTRY_VALUES,
+  count?: ValueCount,
+  maxDepth = MAX_ENTRY_DEPTH,
+): number | string {
   /** The number of values still expected at each open level. Keys of a map count as well, so an even number means that a key follows. */
   const pending: number[] = [];
   const isMap: boolean[] = [];
@@ -50,7 +56,7 @@ export function measureMsgpack(bytes: Uint8Array, start: number, maxValues = MAX
     }
     position = head.end;
     if (head.children > 0) {
-      if (pending.length >= MAX_ENTRY_DEPTH) return 'nested too deeply';
+      if (pending.length >= maxDepth) return 'nested too deeply';
       if (head.children > bytes.length - position) return 'truncated';
       pending.push(head.children);
       isMap.push(head.kind === 'map');

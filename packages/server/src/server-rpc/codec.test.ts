@@ -2,6 +2,7 @@ import { otherPackr, rpcValue } from './testing/values.ts';
 import { LictorError, METHOD_KINDS, Secret } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { decodeError, decodeRequest, decodeValue, encodeError, encodeRequest, encodeValue, methodOf } from './codec.ts';
 import { PART_BYTES } from './limits.ts';
@@ -11,7 +12,19 @@ function bytesOf(body: Uint8Array | Body): Buffer {
   return Buffer.from(body instanceof Body ? body.slice(0, body.length) : body);
 }
 
+const nested = (levels: number): unknown => (levels === 0 ? 1 : { a: nested(levels - 1) });
+
 describe('the codec of calls', () => {
+  it('sends only requests that a released server decodes, which would otherwise end the stream', () => {
+    expect(checkMsgpack(bytesOf(encodeRequest('Catalog.Register', nested(MAX_ENTRY_DEPTH - 1), {})))).toBeUndefined();
+    expect(() => encodeRequest('Catalog.Register', nested(MAX_ENTRY_DEPTH), {})).toThrow('nested too deeply');
+  });
+
+  it('decodes a reply around a row that is as deep as a log entry', () => {
+    const reply = { value: [{ Nodes: [{ Service: nested(MAX_ENTRY_DEPTH) }] }] };
+    expect(decodeValue(encodeValue(reply))).toEqual(reply);
+  });
+
   it('decodes what it has encoded', () => {
     fc.assert(
       fc.property(rpcValue, (each) => {

@@ -1,9 +1,9 @@
 import { runToEnd } from '@lictor/base';
 import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, Secret } from '@lictor/protocol';
-import { checkMsgpack } from '../msgpack/measure.ts';
+import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { encodeSteps, needsSteps } from './encode-steps.ts';
-import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
+import { MAX_DEPTH, MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
 
@@ -29,10 +29,17 @@ const CODES: ReadonlySet<string> = new Set(ERROR_CODES);
 /** Encodes a request as a list of five elements. The method comes first, so that `methodOf` finds it in the first part of a long request. */
 export function encodeRequest(method: string, request: unknown, { token, datacenter, query }: CallOptions): Uint8Array | Body {
   if (method.length > MAX_METHOD_LENGTH) throw new LictorError('invalid-argument', `unknown RPC method: ${method}`);
+  // A callee that cannot decode a request ends the stream with all its calls, and released ones decode only this many levels.
+  if (isDeeperThan(request, MAX_ENTRY_DEPTH - 1)) throw new LictorError('invalid-argument', 'a value is nested too deeply');
   const rest = [token === undefined ? null : token.reveal(), datacenter ?? '', query ?? null];
   if (!needsSteps(request)) return packr.pack([method, request, ...rest]);
   const pieces = runToEnd(encodeSteps(request, Infinity));
   return new Body([Buffer.of(REQUEST_HEAD), packr.pack(method), ...pieces, ...rest.map((each) => packr.pack(each))]);
+}
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false;
+  return Object.values(value).some((child) => levels === 0 || isDeeperThan(child, levels - 1));
 }
 
 /** The method of a request or of its first part; undefined when the bytes are not a request. */
@@ -68,7 +75,7 @@ export function encodeValue(value: unknown): Uint8Array {
  * @throws LictorError `invalid-argument`
  */
 export function decodeValue(body: Uint8Array): unknown {
-  const fault = checkMsgpack(body, MAX_VALUES);
+  const fault = checkMsgpack(body, MAX_VALUES, MAX_DEPTH);
   if (fault !== undefined) throw invalidFrame(fault);
   return (body.length < VIEWED_BYTES ? packr : viewingPackr).unpack(body) as unknown;
 }

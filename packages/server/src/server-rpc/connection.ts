@@ -5,7 +5,7 @@ import type { Body } from './body.ts';
 import { decodeError, decodeValue, encodeRequest } from './codec.ts';
 import { BLOCKING_SHARE, BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
 import type { ServerRpcDeps } from './types.ts';
-import { KIND, LAST_CALL_METADATA } from './protocol.ts';
+import { KIND, LAST_CALL_METADATA, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './record.ts';
 import { type Outgoing, RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
@@ -48,6 +48,8 @@ export class ServerConnection {
   readonly #sender: RecordSender;
   readonly #assembler: Assembler;
   readonly #pending = new Map<number, PendingCall>();
+  /** The ids of the calls whose transfers are open. */
+  readonly #transfers = new Set<number>();
   #nextId = 1;
   #isOpen = false;
   #isEnded = false;
@@ -85,22 +87,51 @@ export class ServerConnection {
       const onAbort = (): void => this.#abort(id);
       signal?.addEventListener('abort', onAbort, { once: true });
       const unlisten = (): void => signal?.removeEventListener('abort', onAbort);
-      this.#pending.set(id, { resolve, reject, outgoing: this.#sender.send(KIND.request, id, body), signal, isAnswered: false, unlisten });
+      const answer = TRANSFER_METHODS.has(method) ? (reply: unknown) => resolve(this.#withTransfer(id, reply, signal)) : resolve;
+      this.#pending.set(id, {
+        resolve: answer,
+        reject,
+        outgoing: this.#sender.send(KIND.request, id, body),
+        signal,
+        isAnswered: false,
+        unlisten,
+      });
     });
   }
 
   /** Whether the callee would take one more call on this stream. */
   hasRoomFor({ query }: CallOptions): boolean {
-    return this.#pending.size < this.#options.limits.maxInFlight * ((query?.minIndex ?? 0) > 0 ? BLOCKING_SHARE : 1);
+    return this.#load < this.#options.limits.maxInFlight * ((query?.minIndex ?? 0) > 0 ? BLOCKING_SHARE : 1);
   }
 
   close(): void {
     this.#end(undefined);
   }
 
+  get #load(): number {
+    return this.#pending.size + this.#transfers.size;
+  }
+
+  /** Completes the reply to a call that has opened a transfer. */
+  #withTransfer(id: number, reply: unknown, signal: AbortSignal | undefined): object {
+    this.#transfers.add(id);
+    const close = (): void => {
+      this.#transfers.delete(id);
+      if (!this.#isEnded) this.#sender.send(KIND.cancel, id, EMPTY);
+    };
+    signal?.addEventListener('abort', close, { once: true });
+    const value = async (part: Uint8Array): Promise<unknown> => {
+      if (signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+      if (this.#isEnded) throw new LictorError('unavailable', 'rpc error making call: the connection was closed');
+      return this.call(TRANSFER_PART, [id, part], signal === undefined ? {} : { signal });
+    };
+    return { ...(reply as object), value };
+  }
+
   #encode(method: string, request: unknown, options: CallOptions): Uint8Array | Body {
     const { maxRequestBytes, maxBulkRequestBytes } = this.#options.limits;
-    if (!this.hasRoomFor(options)) throw this.#overloaded('too many calls in flight');
+    // A part uses the room of its transfer.
+    if (method !== TRANSFER_PART && !this.hasRoomFor(options)) throw this.#overloaded('too many calls in flight');
     const body = encodeRequest(method, request, options);
     const limit = BULK_METHODS.has(method) ? maxBulkRequestBytes : maxRequestBytes;
     if (body.length > limit) {
@@ -118,7 +149,7 @@ export class ServerConnection {
   #takeId(): number {
     do {
       this.#nextId = this.#nextId >= MAX_CALL_ID ? 1 : this.#nextId + 1;
-    } while (this.#pending.has(this.#nextId));
+    } while (this.#pending.has(this.#nextId) || this.#transfers.has(this.#nextId));
     return this.#nextId;
   }
 
@@ -218,7 +249,7 @@ export class ServerConnection {
     const { clock } = this.#deps;
     this.#timer.cancel();
     this.#timer = clock.setTimer(delayMs, () => {
-      const idleMs = this.#pending.size > 0 ? 0 : clock.monotonic() - this.#lastUseMs;
+      const idleMs = this.#load > 0 ? 0 : clock.monotonic() - this.#lastUseMs;
       if (idleMs >= IDLE_MS) this.#end(undefined);
       else this.#watchIdleness(IDLE_MS - idleMs);
     });

@@ -1,7 +1,7 @@
 import type { Steps } from '@lictor/base';
-import { measureMsgpack, MAX_ENTRY_DEPTH, readAllowedHead, type ValueCount } from '../msgpack/measure.ts';
+import { measureMsgpack, readAllowedHead, type ValueCount } from '../msgpack/measure.ts';
 import type { MsgpackHead } from '../msgpack/walk.ts';
-import { MAX_VALUES, VIEWED_BYTES } from './limits.ts';
+import { MAX_DEPTH, MAX_VALUES, VIEWED_BYTES } from './limits.ts';
 import { packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
 
@@ -46,7 +46,7 @@ class StepDecoder {
   *#long(depth: number): Steps<unknown> {
     const head = this.#head();
     if (head.children === 0) return this.#unpack(this.position, head.end);
-    if (depth >= MAX_ENTRY_DEPTH) throw invalidFrame('nested too deeply');
+    if (depth >= MAX_DEPTH) throw invalidFrame('nested too deeply');
     this.position = head.end;
     yield;
     return head.kind === 'map' ? yield* this.#map(head.children, depth) : yield* this.#list(head.children, depth);
@@ -107,7 +107,7 @@ class StepDecoder {
 
   #measure(at: number): number | string {
     const start = this.#windowStart;
-    const end = measureMsgpack(this.#window, at - start, MAX_VALUES - this.#count.values, this.#count);
+    const end = measureMsgpack(this.#window, at - start, MAX_VALUES - this.#count.values, this.#count, MAX_DEPTH);
     return typeof end === 'number' ? start + end : end;
   }
 

@@ -1,6 +1,6 @@
 import type { Steps } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
-import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
+import { MAX_DEPTH } from './limits.ts';
 import { packr } from './msgpack.ts';
 
 /** About how many bytes are encoded in one step. Longer byte strings are not copied. */
@@ -48,7 +48,7 @@ class Pieces {
 }
 
 function* encodeInto(pieces: Pieces, value: unknown, stepBytes: number, depth: number): Steps<void> {
-  if (depth > MAX_ENTRY_DEPTH) throw new LictorError('invalid-argument', 'a value is nested too deeply');
+  if (depth > MAX_DEPTH) throw new LictorError('invalid-argument', 'a value is nested too deeply');
   if (value instanceof Uint8Array && value.length > stepBytes) {
     pieces.add(head32(BYTES_32, value.length));
     pieces.add(value);
@@ -117,7 +117,7 @@ function estimateBytes(value: unknown, enough: number, depth: number): number {
   if (typeof value !== 'object' || value === null) return VALUE_BYTES;
   if (value instanceof Uint8Array) return VALUE_BYTES + value.length;
   let bytes = VALUE_BYTES;
-  if (depth > MAX_ENTRY_DEPTH) return bytes;
+  if (depth > MAX_DEPTH) return bytes;
   if (Array.isArray(value)) {
     for (let position = 0; position < value.length && bytes <= enough; position++)
       bytes += estimateBytes(value[position], enough - bytes, depth + 1);

@@ -79,3 +79,5 @@ export const SLICED_BYTES = 64 * 1024;
 export const VIEWED_BYTES = 8 * MIB;
 /** The number of values in one request or reply, elements included. It bounds the work of decoding better than bytes do. */
 export const MAX_VALUES = 50_000_000;
+/** The deepest nesting that a reader takes. A reply wraps rows, which may be as deep as a log entry, in lists and views. */
+export const MAX_DEPTH = 96;

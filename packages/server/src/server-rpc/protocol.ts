@@ -34,6 +34,15 @@ export const CLUSTER_METADATA = 'lictor-cluster';
 /** Sent when the callee ends the stream: the id of the last call that it has begun. Later calls were not carried out. */
 export const LAST_CALL_METADATA = 'lictor-last-call';
 
+/** The methods whose value is a transfer: a function that moves one part with each call. */
+export const TRANSFER_METHODS: ReadonlySet<string> = new Set(['Snapshot.Download', 'Snapshot.Upload']);
+
+/**
+ * The method of a call that moves one part of a transfer. Its request has the id of the call that has opened the transfer on the same stream,
+ * and the part. A `cancel` with that id ends the transfer.
+ */
+export const TRANSFER_PART = 'Transfer.Part';
+
 /** Kinds of records. The caller sends `request` and `cancel`, the callee `reply` and `error`. */
 export const KIND = { request: 1, reply: 2, error: 3, cancel: 4 } as const;
 export type Kind = (typeof KIND)[keyof typeof KIND];

@@ -7,7 +7,7 @@ import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf,
 import { needsSteps } from './encode-steps.ts';
 import { BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
 import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
-import { KIND, LAST_CALL_METADATA, type ServerRpcStream } from './protocol.ts';
+import { KIND, LAST_CALL_METADATA, type ServerRpcStream, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
@@ -19,10 +19,14 @@ export interface ServiceResources {
   readonly codec: SlicedCodec;
 }
 
+type Transfer = (part: Uint8Array) => Promise<unknown>;
+
 interface ServedCall {
   readonly controller: AbortController;
   /** Whether the caller may repeat the call elsewhere. False while the request is being decoded. */
   isRepeatable: boolean;
+  /** The value of a call that has opened a transfer. */
+  transfer?: Transfer;
 }
 
 /** The callee's end of a stream, which carries out the calls and sends their replies. */
@@ -36,6 +40,8 @@ export class ServedStream {
   readonly #sender: RecordSender;
   readonly #assembler: Assembler;
   readonly #inFlight = new Map<number, ServedCall>();
+  /** The calls that are answered, and whose transfers are open. */
+  readonly #transfers = new Map<number, ServedCall>();
   #isEnded = false;
   #lastCall = 0;
   /** Called when no call is in progress any more; undefined unless the stream is draining. */
@@ -123,7 +129,7 @@ export class ServedStream {
 
   #request(record: FrameRecord): void {
     const { id } = record;
-    if (this.#inFlight.has(id)) throw invalidFrame('the id of the call is in use');
+    if (this.#inFlight.has(id) || this.#transfers.has(id)) throw invalidFrame('the id of the call is in use');
     const body = this.#assembler.add(record, (first) => this.#limitBytes(first));
     if (body === 'partial') return;
     if (this.#onDrained !== undefined) {
@@ -163,12 +169,25 @@ export class ServedStream {
     if (this.#onDrained !== undefined) return this.#reject(id, served);
     served.isRepeatable = rulesOf(method)?.isRepeatable === true;
     this.#answer({ method, request, options: { ...options, signal } })
-      .then((value) => this.#reply(id, served, value))
+      .then((value) => this.#reply(id, served, TRANSFER_METHODS.has(method) ? this.#keepTransfer(id, served, value) : value))
       .catch((thrown: unknown) => this.#settle(id, served, () => this.#sendError(id, LictorError.from(thrown))));
   }
 
   async #answer(call: Parameters<ServerRpcHandler>[0]): Promise<unknown> {
-    return this.#handler(call);
+    if (call.method !== TRANSFER_PART) return this.#handler(call);
+    const [id, part] = Array.isArray(call.request) ? (call.request as unknown[]) : [];
+    const transfer = this.#transfers.get(id as number)?.transfer;
+    if (transfer === undefined || !(part instanceof Uint8Array)) throw new LictorError('invalid-argument', 'no part of an open transfer');
+    return transfer(part);
+  }
+
+  /** Returns the reply without its transfer, which stays here for the caller's parts. */
+  #keepTransfer(id: number, served: ServedCall, reply: unknown): object {
+    const { value, ...rest } = reply as { readonly value: Transfer };
+    if (this.#transfers.size >= this.#limits.maxInFlight) throw new LictorError('unavailable', 'rpc error making call: too many transfers');
+    served.transfer = value;
+    if (!served.controller.signal.aborted) this.#transfers.set(id, served);
+    return rest;
   }
 
   /** Sends the reply. A long one is encoded in slices, during which the call can still be cancelled. */
@@ -223,8 +242,9 @@ export class ServedStream {
   #cancel(id: number): void {
     this.#assembler.drop(id);
     this.#sender.drop(id);
-    const served = this.#inFlight.get(id);
+    const served = this.#inFlight.get(id) ?? this.#transfers.get(id);
     this.#inFlight.delete(id);
+    this.#transfers.delete(id);
     served?.controller.abort(cancelled());
     this.#noteDrained();
   }
@@ -237,8 +257,9 @@ export class ServedStream {
   #close(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
-    const abandoned = [...this.#inFlight.values()];
+    const abandoned = [...this.#inFlight.values(), ...this.#transfers.values()];
     this.#inFlight.clear();
+    this.#transfers.clear();
     this.#assembler.clear();
     this.#sender.close();
     this.#onEnd();

@@ -3,7 +3,7 @@ import { otherPackr, rpcValue } from './testing/values.ts';
 import { LictorError } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
+import { MAX_DEPTH } from './limits.ts';
 import { Body } from './body.ts';
 import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
@@ -133,7 +133,7 @@ describe('decoding in steps', () => {
       expect(() => runToEnd(decodeSteps(bytes, 20))).toThrow(/truncated/);
     }
     const nested = Buffer.alloc(100_000, 0x91);
-    expect(countStepsUntilRefused(nested)).toBeLessThanOrEqual(2 * (MAX_ENTRY_DEPTH + 1));
+    expect(countStepsUntilRefused(nested)).toBeLessThanOrEqual(2 * (MAX_DEPTH + 1));
   });
 
   it('bounds the work of each step', () => {

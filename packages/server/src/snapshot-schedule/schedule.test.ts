@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
-import { silentMetrics } from '@lictor/protocol';
+import { buffer } from 'node:stream/consumers';
+import { silentMetrics, sleep } from '@lictor/protocol';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ServerConfig } from '../config.ts';
@@ -104,6 +105,28 @@ describe('the schedule of snapshots', () => {
     await server.clock.advance(INTERVAL_MS - 1);
     await attemptAfter(1);
     expect(names().at(-1)).toContain('T000200Z');
+  });
+
+  it('waits for a slow destination while parts move', async () => {
+    const { attemptAfter, destination, status, server } = await startScheduled(1);
+    const called = Promise.withResolvers<void>();
+    const stored = Promise.withResolvers<void>();
+    const putStream = async (name: string, archive: AsyncIterable<Uint8Array>): Promise<void> => {
+      const paused = sleep(server.clock, ATTEMPT_TIMEOUT_MS - 1);
+      called.resolve();
+      await paused;
+      destination.files.set(name, await buffer(archive));
+      const finished = sleep(server.clock, ATTEMPT_TIMEOUT_MS - 1);
+      stored.resolve();
+      await finished;
+    };
+    Object.assign(destination, { putStream });
+    await server.clock.advance(INTERVAL_MS);
+    await called.promise;
+    await server.clock.advance(ATTEMPT_TIMEOUT_MS - 1);
+    await stored.promise;
+    await attemptAfter(ATTEMPT_TIMEOUT_MS - 1);
+    expect(status().failures).toBe(0);
   });
 
   it('gives up on a destination that hangs', async () => {

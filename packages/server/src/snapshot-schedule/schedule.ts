@@ -20,7 +20,7 @@ export interface ScheduleDeps extends LeaderTaskDeps {
   readonly createBackup: () => Promise<Backup>;
 }
 
-/** Ends an attempt whose destination hangs, so that the failure shows and later attempts are made. */
+/** Ends an attempt that has moved no part in this time, so that the failure of a destination that hangs shows and later attempts are made. */
 export const ATTEMPT_TIMEOUT_MS = 15 * 60_000;
 const RETRY = { firstMs: 10_000, maxMs: 10 * 60_000 };
 /** The time between two reports of the gauges, which equals the interval over which metrics are aggregated. */
@@ -120,8 +120,8 @@ export class SnapshotSchedule implements LeaderTask {
     let { last } = this.status();
     let outcome = { failures: 0, error: '' };
     try {
-      await this.#withinTimeout(signal, async (limited) => {
-        const { name, takenAtMs } = await this.#take(limited);
+      await this.#withinTimeout(signal, async (limited, onProgress) => {
+        const { name, takenAtMs } = await this.#take(limited, onProgress);
         last = { location: this.#config.destination.locate(name), takenAtMs };
         await this.#deleteExpired(name, limited);
       });
@@ -147,16 +147,16 @@ export class SnapshotSchedule implements LeaderTask {
     }
   }
 
-  async #take(signal: AbortSignal): Promise<Pick<OwnFile, 'name' | 'takenAtMs'>> {
+  async #take(signal: AbortSignal, onProgress: () => void): Promise<Pick<OwnFile, 'name' | 'takenAtMs'>> {
     const { destination } = this.#config;
     const { clock, logger, metrics, createBackup } = this.#deps;
     const [takenAtMs, startMs] = [Math.trunc(clock.now()), clock.monotonic()];
     const { meta, archive } = await createBackup();
     signal.throwIfAborted();
     const name = nameOf(this.#prefix(), takenAtMs, meta.Index);
-    await storeVerified(destination, name, archive, clock, signal);
+    const bytes = await storeVerified(destination, name, archive, { clock, signal, onProgress });
     metrics.addSample('snapshot.scheduled.save', clock.monotonic() - startMs);
-    logger.info('saved and verified a snapshot', { location: destination.locate(name), index: meta.Index, bytes: archive.length });
+    logger.info('saved and verified a snapshot', { location: destination.locate(name), index: meta.Index, bytes });
     return { name, takenAtMs };
   }
 
@@ -167,7 +167,7 @@ export class SnapshotSchedule implements LeaderTask {
     for (const name of selectExpired(await this.#listOwn(signal), verified, retain)) {
       signal.throwIfAborted();
       await destination.delete(name, signal);
-      this.#deps.logger.debug('deleted an old snapshot', { location: destination.locate(name) });
+      this.#deps.logger.debug('deleted an old snapshot unless it is locked', { location: destination.locate(name) });
     }
   }
 
@@ -181,10 +181,14 @@ export class SnapshotSchedule implements LeaderTask {
   }
 
   /** Does not wait for `work` to notice its signal, because a call to a hung file system never does. */
-  async #withinTimeout<T>(signal: AbortSignal, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
+  async #withinTimeout<T>(signal: AbortSignal, work: (limited: AbortSignal, onProgress: () => void) => Promise<T>): Promise<T> {
+    const { clock } = this.#deps;
     const timeout = new AbortController();
-    const working = work(AbortSignal.any([signal, timeout.signal]));
-    if (await doneWithin(this.#deps.clock, ATTEMPT_TIMEOUT_MS, working)) return working;
+    let progressMs = clock.monotonic();
+    const working = work(AbortSignal.any([signal, timeout.signal]), () => (progressMs = clock.monotonic()));
+    for (let idleMs = 0; idleMs < ATTEMPT_TIMEOUT_MS; idleMs = clock.monotonic() - progressMs) {
+      if (await doneWithin(clock, ATTEMPT_TIMEOUT_MS - idleMs, working)) return working;
+    }
     timeout.abort();
     throw new Error(`${this.#config.destination.locate('')} did not answer within ${formatDuration(ATTEMPT_TIMEOUT_MS)}`);
   }

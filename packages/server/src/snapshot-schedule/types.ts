@@ -4,6 +4,8 @@ export interface SnapshotDestination {
   locate(name: string): string;
   /** Stores all of the archive under the name, or nothing. A crash may leave a part under the name followed by `.partial`. */
   put(name: string, archive: Uint8Array, signal: AbortSignal): Promise<void>;
+  /** Takes the place of `put`, so that the archive is never in memory as a whole. */
+  putStream?(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
   get(name: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
   /** The names that begin with `prefix`, in any order. */
   list(prefix: string, signal: AbortSignal): Promise<readonly string[]>;

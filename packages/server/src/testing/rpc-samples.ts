@@ -163,6 +163,8 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Operator.Usage': { request: {}, needs: ['operator:read'] },
     'Operator.Keyring': { request: { operation: 'install', key: 'AAAA', relays: 0, wan: false }, needs: ['keyring:write'] },
     'Snapshot.Save': { request: {}, needs: ['acl:write'] },
+    'Snapshot.Download': { request: {}, needs: ['acl:write'] },
+    'Snapshot.Upload': { request: {}, needs: ['acl:write'] },
     'Snapshot.Restore': { request: { archive: Buffer.from('not an archive') }, needs: ['acl:write'] },
   };
 }

@@ -6,7 +6,7 @@ import { KEEP_ALIVE_TIMEOUT_MS, type Responder } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import type { Answer } from './answer.ts';
 import { acceptsGzip } from './gzip.ts';
-import type { Reply, StreamWriter } from './reply.ts';
+import { GZIP_TYPE, type Reply, type StreamWriter } from './reply.ts';
 
 /** Bytes queued for a slow reader of a stream. Further chunks are dropped. */
 const MAX_QUEUED_BYTES = 1024 * 1024;
@@ -56,7 +56,7 @@ export async function sendStream(
   reply: Reply,
   stream: StreamWriter,
 ): Promise<void> {
-  const compress = acceptsGzip(request.header('accept-encoding'));
+  const compress = reply.contentType !== GZIP_TYPE && acceptsGzip(request.header('accept-encoding'));
   const encoding = compress ? ['Content-Encoding', 'gzip'] : [];
   response.writeHead(reply.status, [...base, ...reply.headers, ...encoding, 'Content-Type', reply.contentType]);
   response.flushHeaders();
@@ -98,6 +98,6 @@ export function refuseUpload(response: ServerResponse, base: readonly string[], 
   message.resume();
 }
 
-function sendTo(output: Writable): (chunk: string) => Promise<void> {
+function sendTo(output: Writable): (chunk: string | Uint8Array) => Promise<void> {
   return (chunk) => new Promise((resolve) => (output.writableEnded ? resolve() : output.write(chunk, () => resolve())));
 }

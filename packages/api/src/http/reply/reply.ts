@@ -17,7 +17,7 @@ export interface Reply {
 
 export interface StreamSink {
   /** Writes a chunk that must not be dropped, and resolves when the connection has taken it. */
-  send(chunk: string): Promise<void>;
+  send(chunk: string | Uint8Array): Promise<void>;
   /** Returns false when the client reads too slowly: the chunk was dropped, not queued. */
   write(chunk: string | Uint8Array): boolean;
   /** Aborts when the client disconnects or the agent stops. */
@@ -34,6 +34,7 @@ export function closed({ signal }: StreamSink): Promise<void> {
 export type StreamWriter = (sink: StreamSink) => Promise<void>;
 
 export const JSON_TYPE = 'application/json';
+export const GZIP_TYPE = 'application/x-gzip';
 const TEXT_TYPE = 'text/plain; charset=utf-8';
 
 const NO_HEADERS: HeaderList = [];

@@ -1,13 +1,17 @@
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
-import { recordsAsJson } from '@lictor/server/internal';
+import { buffer } from 'node:stream/consumers';
+import { systemClock } from '@lictor/protocol/system';
+import { consumeArchive, isConsulState, recordsAsJson } from '@lictor/server/internal';
 import { defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { print, waitForReader } from '../../framework/io.ts';
-import { isRawState, loadSnapshot, readRawMeta } from '../../snapshot/load.ts';
+import { checkArchive, isRawState, openArchiveFile, readRawMeta } from '../../snapshot/load.ts';
 import { fileArgument } from './file-argument.ts';
 
 const EXTRACTING = 'Error extracting snapshot data';
+/** The first bytes of a state tell its format. */
+const HEAD_BYTES = 64;
 
 export const command = defineCommand({
   synopsis: 'Print the records of a backup as JSON',
@@ -24,16 +28,23 @@ Usage: {program} snapshot decode FILE
   run: async ({ args, io }) => {
     const file = fileArgument(args);
     const path = resolve(io.cwd, file);
-    const { meta, state } = isRawState(path)
-      ? { meta: await readRawMeta(path), state: await withErrorPrefix(EXTRACTING, () => readFile(path)) }
-      : await loadSnapshot(path, file);
-    print(io, toLine({ Data: meta, Type: 'SnapshotHeader' }));
-    await withErrorPrefix(EXTRACTING, async () => {
-      for (const record of recordsAsJson(state)) {
+    const printRecords = async (state: AsyncIterable<Uint8Array>, isConsul: boolean): Promise<void> => {
+      for await (const record of recordsAsJson(state, isConsul)) {
         print(io, toLine(record));
         await waitForReader(io);
       }
-    });
+    };
+    const printHeader = (meta: object): void => print(io, toLine({ Data: meta, Type: 'SnapshotHeader' }));
+    if (isRawState(path)) {
+      const meta = await readRawMeta(path);
+      const head = await withErrorPrefix(EXTRACTING, () => buffer(createReadStream(path, { end: HEAD_BYTES })));
+      printHeader(meta);
+      await withErrorPrefix(EXTRACTING, () => printRecords(createReadStream(path), isConsulState(head)));
+    } else {
+      const archive = await openArchiveFile(path, file);
+      printHeader((await checkArchive(archive)).meta);
+      await withErrorPrefix(EXTRACTING, () => consumeArchive(archive(), systemClock, printRecords));
+    }
     return EXIT.ok;
   },
 });

@@ -1,10 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
+import { systemClock } from '@lictor/protocol/system';
+import { inspectArchive } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, stringFlag } from '../../framework/flag-types.ts';
 import { print } from '../../framework/io.ts';
-import { isRawState, loadSnapshot, readRawMeta } from '../../snapshot/load.ts';
+import { isRawState, openArchiveFile, readRawMeta } from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
 import { tabulate } from '../../text/columns.ts';
 import { fileArgument } from './file-argument.ts';
@@ -17,7 +19,6 @@ interface Inspection {
   readonly statistics: SnapshotStatistics;
 }
 
-const SLICE_BYTES = 64 * 1024;
 const COLUMN_GAP = 6;
 const COLUMN_MINIMUM = 8;
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
@@ -54,9 +55,11 @@ Usage: {program} snapshot inspect [options] FILE
 
 async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
   if (isRawState(path)) return inspectRaw(path, breakdown);
-  const { meta, state } = await loadSnapshot(path, file);
-  const statistics = await withErrorPrefix('Error reading snapshot', () => readStatistics(slicesOf(state), breakdown));
-  return { meta: shownMeta(meta), statistics };
+  const archive = await openArchiveFile(path, file);
+  const { meta, result } = await withErrorPrefix('Error reading snapshot', () =>
+    inspectArchive(archive(), systemClock, (state) => readStatistics(state, breakdown)),
+  );
+  return { meta: shownMeta(meta), statistics: result };
 }
 
 /** Inspects a server's own snapshot folder, which has an uncompressed state and a meta.json. */
@@ -69,11 +72,6 @@ async function inspectRaw(path: string, breakdown: KeyBreakdown | undefined): Pr
 function shownMeta(meta: object): ShownMeta {
   const { ID = '', Size = 0, Index = 0, Term = 0, Version = 0 } = meta as Partial<ShownMeta>;
   return { ID, Size, Index, Term, Version };
-}
-
-/** Splits the state into slices, in the way that a file is read. */
-async function* slicesOf(state: Uint8Array): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < state.length; start += SLICE_BYTES) yield state.subarray(start, start + SLICE_BYTES);
 }
 
 function formatPretty({ meta, statistics }: Inspection, withKeys: boolean): string {

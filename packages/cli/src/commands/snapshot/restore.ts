@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+import { LictorError } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { openArchive, planRestore, StateStore } from '@lictor/server/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -8,7 +8,7 @@ import { booleanFlag } from '../../framework/flag-types.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { formatNotes, formatPlan } from '../../snapshot/format-plan.ts';
-import { checkArchive, readArchiveFile } from '../../snapshot/load.ts';
+import { type ArchiveFile, checkArchive, openArchiveFile } from '../../snapshot/load.ts';
 import { fileArgument } from './file-argument.ts';
 
 const SHOWN_NAMES = 10;
@@ -38,19 +38,17 @@ Usage: {program} snapshot restore [options] FILE
     if (flags.all && !flags.plan) throw new CommandFailure('-all can be used only with -plan');
     const file = fileArgument(args);
     const { snapshot } = client();
-    const archive = await readArchiveFile(resolve(io.cwd, file), file);
+    const archive = await openArchiveFile(resolve(io.cwd, file), file);
     if (flags.plan) {
       // The plan compares with a snapshot of the cluster, so no server of any version can take it for a restore.
-      const running = await withErrorPrefix('Error reading the state of the cluster', async () =>
-        buffer((await snapshot.save(consistencyOf(flags))).body),
-      );
-      const plan = await withErrorPrefix('Error reading snapshot', () => planRestore(archive, running, SYSTEM));
+      const running = await withErrorPrefix('Error reading the state of the cluster', () => snapshot.save(consistencyOf(flags)));
+      const plan = await withErrorPrefix('Error reading snapshot', () => planRestore(archive, running.body, SYSTEM));
       print(io, formatPlan(plan, flags.all ? Number.POSITIVE_INFINITY : SHOWN_NAMES));
       return EXIT.ok;
     }
     await listNotes(archive, io);
     try {
-      await withErrorPrefix('Error restoring snapshot', () => snapshot.restore(archive));
+      await withErrorPrefix('Error restoring snapshot', () => snapshot.restore(archive()));
     } catch (error) {
       // The server checks the archive before it changes anything. The check here only reports a damaged file as `snapshot inspect` does.
       await checkArchive(archive);
@@ -62,7 +60,8 @@ Usage: {program} snapshot restore [options] FILE
 });
 
 /** Refusing an archive is left to the server, which may be of another version, or Consul's. */
-async function listNotes(archive: Uint8Array, io: Io): Promise<void> {
-  const opened = await openArchive(archive, { ...SYSTEM, present: () => new StateStore().reader() }).catch(() => undefined);
+async function listNotes(archive: ArchiveFile, io: Io): Promise<void> {
+  const skip = (): Promise<never> => Promise.reject(new LictorError('cancelled', 'a state of Lictor has no notes'));
+  const opened = await openArchive(archive(), { ...SYSTEM, present: () => new StateStore().reader() }, skip).catch(() => undefined);
   if (opened?.format === 'consul' && opened.imported.notes.length > 0) printError(io, formatNotes(opened.imported.notes));
 }

@@ -1,10 +1,10 @@
-import { createWriteStream } from 'node:fs';
-import { readFile, rename, rm } from 'node:fs/promises';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { systemClock } from '@lictor/protocol/system';
 import type { LictorClient } from '@lictor/sdk';
-import { checkSnapshot } from '@lictor/server/internal';
+import { verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
@@ -36,9 +36,9 @@ Usage: {program} snapshot save [options] FILE
     const { body, meta } = await withErrorPrefix('Error saving snapshot', () => connected.snapshot.save(consistencyOf(flags)));
     try {
       await withErrorPrefix('Error writing unverified snapshot file', () =>
-        pipeline(body, createWriteStream(unverified, { mode: OWNER_ONLY })),
+        pipeline(body, createWriteStream(unverified, { mode: OWNER_ONLY, flush: true })),
       );
-      await withErrorPrefix('Error verifying snapshot file', async () => checkSnapshot(await readFile(unverified), systemClock));
+      await withErrorPrefix('Error verifying snapshot file', () => verifyArchive(createReadStream(unverified), systemClock));
       await withErrorPrefix(`Error renaming ${JSON.stringify(`${file}.unverified`)} to ${JSON.stringify(file)}`, () =>
         rename(unverified, path),
       );

@@ -12,6 +12,7 @@ import { sessionsTable } from '../../state/tables/sessions.ts';
 import { freeVirtualIpsTable, virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import { createTestServer } from '../../testing/index.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
+import { MAX_RECORD_BYTES } from '../../fsm/snapshot/format.ts';
 import { encodeImported } from '../open.ts';
 import { configEntryRecord, consulState, type TestRecord } from '../testing/archives.ts';
 import { ConsulImporter, type ImportedState } from './importer.ts';
@@ -71,7 +72,7 @@ describe('an imported state', () => {
   });
 
   it.each([1, 7, 100])('is the same from pieces of %i bytes', (pieceBytes) => {
-    expect(runToEnd(encodeImported(importState(CATALOG, pieceBytes)))).toEqual(runToEnd(encodeImported(importState(CATALOG))));
+    expect([...encodeImported(importState(CATALOG, pieceBytes))]).toEqual([...encodeImported(importState(CATALOG))]);
   });
 
   it('answers with no index below the last one, also on the servers that decode it', () => {
@@ -81,7 +82,7 @@ describe('an imported state', () => {
         [16, { Key: 'nodes', Value: 120 }],
       ]),
     );
-    const reader = storeOf(decodeSnapshotNow(runToEnd(encodeImported(imported)))).reader();
+    const reader = storeOf(decodeSnapshotNow(Buffer.concat([...encodeImported(imported)]))).reader();
     expect(reader.get(nodesTable, 'n1')).toMatchObject({ CreateIndex: 5, ModifyIndex: 6 });
     expect(reader.resultIndex()).toBe(120);
   });
@@ -204,8 +205,8 @@ describe('a state that cannot be imported', () => {
     expect(() => importState(CATALOG.subarray(0, -1))).toThrow(/record 10 \(ConfigEntry\) at byte \d+ of state.bin: unexpected EOF/);
   });
 
-  it('is refused when a row is larger than the other servers decode', () => {
-    const state = consulState([[2, { Key: 'a', Value: Buffer.alloc(8 * 1024 * 1024) }]]);
-    expect(() => runToEnd(encodeImported(importState(state)))).toThrow('is too large for the servers');
+  it('is refused when a record is larger than the servers decode', () => {
+    const state = consulState([[2, { Key: 'a', Value: Buffer.alloc(MAX_RECORD_BYTES + 1024) }]]);
+    expect(() => importState(state, MAX_RECORD_BYTES + 512)).toThrow(`it is larger than ${MAX_RECORD_BYTES} bytes`);
   });
 });

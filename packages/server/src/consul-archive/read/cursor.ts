@@ -1,4 +1,4 @@
-import { MAX_ENTRY_VALUES } from '../../msgpack/measure.ts';
+import { MAX_RECORD_VALUES } from '../../fsm/snapshot/format.ts';
 import { type MsgpackHead, type MsgpackKind, readHead } from '../../msgpack/walk.ts';
 
 /** The piece ends within a value, so the record has to be read again when more bytes have arrived. */
@@ -138,7 +138,7 @@ export class Cursor {
     if (kind !== expected) throw new Error(`expected ${KIND_NAMES[expected]}, found ${KIND_NAMES[kind]}`);
     if (head.end + head.children > this.#bytes.length) throw new Truncated();
     this.#values += head.children;
-    if (this.#values > MAX_ENTRY_VALUES) throw new Error('too many values');
+    if (this.#values > MAX_RECORD_VALUES) throw new Error('too many values');
     this.at = head.end;
     return head;
   }

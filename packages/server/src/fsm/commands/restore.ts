@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { Steps } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
+import { MAX_ENTRY_BYTES } from '../../msgpack/measure.ts';
 import { restoreChunksTable } from '../../state/tables/restore-chunks.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
@@ -10,6 +11,8 @@ export const RESTORE_CHUNK = 'restore.chunk';
 /** Restoring takes several turns of the event loop, so `RaftStateMachine` executes this command instead of a handler. */
 export const RESTORE_COMMIT = 'restore.commit';
 export const RESTORE_ABANDON = 'restore.abandon';
+/** Leaves room for the rest of the command. */
+export const MAX_CHUNK_BYTES = MAX_ENTRY_BYTES - 1024;
 
 export interface RestoreCommitBody {
   readonly id: string;
@@ -36,9 +39,9 @@ export function collectChunks(reader: StateReader, { id, chunks }: RestoreCommit
   return rows.map((row) => row.Bytes);
 }
 
-/** Computes the checksum of a commit command, with one step for each chunk. */
-export function* checksumOfChunks(chunks: readonly Uint8Array[]): Steps<number> {
-  let checksum = 0;
+/** Computes the checksum of a commit command, with one step for each chunk. `before` is that of the earlier chunks. */
+export function* checksumOfChunks(chunks: readonly Uint8Array[], before = 0): Steps<number> {
+  let checksum = before;
   for (const chunk of chunks) {
     // Node's crc32 forgets the running value when it is given an empty buffer.
     if (chunk.length > 0) checksum = crc32(chunk, checksum);

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
-import { gzipSync } from 'node:zlib';
-import { pack } from 'tar-stream';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { extract, pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '@lictor/protocol/testing';
-import { checkSnapshot, createMeta, readArchive, writeArchive } from './archive.ts';
+import { checkSnapshot, consumeArchive, createMeta, readArchive, verifyArchive, writeArchive } from './archive.ts';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { encodeSnapshot } from './index.ts';
 import { StateStore } from '../../state/store.ts';
@@ -21,13 +21,21 @@ async function archiveOf(files: readonly (readonly [string, Buffer])[]): Promise
 }
 
 describe('an archive (CVE-2022-29225 of Envoy)', () => {
-  it('with a state of more than a hundred times its size is refused before its checksums are read', async () => {
+  it('is inflated only as fast as its state is read', async () => {
     const bomb = await writeArchive({ meta, state: Buffer.alloc(48 * MIB) }, clock);
     expect(bomb.length).toBeLessThan(MIB / 2);
-    await expect(readArchive(bomb, clock)).rejects.toMatchObject({
-      code: 'rejected',
-      message: expect.stringContaining('"state.bin" is too large'),
+    let takenBytes = 0;
+    function* pieces(): Generator<Uint8Array> {
+      for (; takenBytes < bomb.length; takenBytes += 1024) yield bomb.subarray(takenBytes, takenBytes + 1024);
+    }
+    const { result } = await consumeArchive(pieces(), clock, async (state) => {
+      let [readBytes, mostAhead] = [0, 0];
+      for await (const { length } of state) mostAhead = Math.max(mostAhead, takenBytes / bomb.length - (readBytes += length) / (48 * MIB));
+      return { readBytes, mostAhead };
     });
+    expect(result.readBytes).toBe(48 * MIB);
+    expect(result.mostAhead).toBeLessThan(0.5);
+    await expect(checkSnapshot(bomb, clock)).rejects.toMatchObject({ code: 'rejected' });
   });
 
   it('with a small state may be compressed by any factor', async () => {
@@ -69,6 +77,38 @@ describe('metadata with a valid checksum', () => {
 
 const archiveOfState = (state: Uint8Array): Promise<Uint8Array> =>
   writeArchive({ meta: createMeta(1, 1, 0, state.length, { Servers: [], Index: 1 }), state }, clock);
+
+describe('an archive in another form that the standards allow', () => {
+  const state = Buffer.concat([...encodeSnapshot(new StateStore().snapshot())]);
+  const withPax = async (tar: Buffer): Promise<Buffer> => {
+    const [files, packed] = [extract(), pack()];
+    files.end(tar);
+    for await (const file of files)
+      packed.entry({ name: file.header.name, pax: { comment: 'x'.repeat(100_000) } } as never, await buffer(file));
+    packed.finalize();
+    return gzipSync(await buffer(packed));
+  };
+  /** Sets the flag FNAME, and puts the name after the fixed part of the header. */
+  const withName = (gzip: Buffer): Buffer => Buffer.concat([gzip.subarray(0, 10).fill(8, 3, 4), Buffer.from('a.tar\0'), gzip.subarray(10)]);
+
+  it.each<[string, (tar: Buffer) => Buffer | Promise<Buffer>]>([
+    [
+      'several gzip members',
+      (tar) => Buffer.concat([tar.subarray(0, 1540), Buffer.of(), tar.subarray(1540)].map((part) => gzipSync(part))),
+    ],
+    ['a file name in the gzip header', (tar) => withName(gzipSync(tar))],
+    [
+      'zeros after the tar and after the gzip',
+      (tar) => Buffer.concat([gzipSync(Buffer.concat([tar, Buffer.alloc(10_240)])), Buffer.alloc(512)]),
+    ],
+    ['long pax headers', withPax],
+  ])('is read with %s, however it arrives', async (_title, change) => {
+    const archive = await change(gunzipSync(await archiveOfState(state)));
+    for (const parts of [[archive], [...archive].map((byte) => Uint8Array.of(byte))]) {
+      expect((await verifyArchive(parts, clock)).meta.Size).toBe(state.length);
+    }
+  });
+});
 
 describe('checkSnapshot', () => {
   const state = Buffer.concat([...encodeSnapshot(new StateStore().snapshot())]);

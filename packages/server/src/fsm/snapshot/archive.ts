@@ -1,8 +1,8 @@
-import { messageOf, type Steps } from '@lictor/base';
+import { mapInSteps, messageOf, type Parts, partsOf, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Clock, LictorError } from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
-import { decodeSnapshot } from './decode.ts';
+import { assert, type RaftConfiguration } from '@lictor/protocol/internal';
+import { SnapshotDecoder } from './decode.ts';
 import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -29,32 +29,29 @@ export interface SnapshotContent {
 }
 
 interface UnpackedFile {
-  readonly bytes: Buffer;
+  /** Empty for the state. */
+  readonly text: string;
   readonly sha256: string;
-  readonly isConsul: boolean;
 }
 
-/** Takes the pieces of a state in order. */
-export type StateSink = (piece: Uint8Array) => Steps;
+/** Reads a state to its end, which comes only when the whole archive has been verified. */
+export type StateConsumer<Result> = (state: AsyncIterable<Uint8Array>, isConsul: boolean) => Promise<Result>;
+
+export interface ConsumedArchive<Result> {
+  readonly meta: SnapshotMeta;
+  readonly isConsul: boolean;
+  readonly result: Result;
+}
 
 const META = 'meta.json';
 const STATE = 'state.bin';
 const SUMS = 'SHA256SUMS';
-/** The limit of the decompressed state. A server could not keep a larger one in memory. */
-const MAX_STATE_BYTES = 1024 ** 3;
-/**
- * A state above this size may be at most `MAX_INFLATION` times as long as its archive. Real archives inflate about fivefold, a decompression bomb
- * a thousandfold (CVE-2022-29225 of Envoy).
- */
-const UNCHECKED_STATE_BYTES = 32 * 1024 ** 2;
-const MAX_INFLATION = 100;
-/** Consul repeats the whole node in the record of each instance and check, so its state is longer and inflates more. */
-const CONSUL_ALLOWANCE = 4;
+/** Limits what is joined in memory, so that a small archive cannot fill it (CVE-2022-29225 of Envoy). A stream has no limit. */
+const MAX_JOINED_BYTES = 4 * 1024 ** 3;
 /** Both formats begin with a map. Consul's has only `LastIndex`. */
 const CONSUL_HEADER = Buffer.from('\x81\xa9LastIndex', 'latin1');
 const MAX_SMALL_BYTES = 1024 ** 2;
 const GZIP_HEADER_BYTES = 10;
-const HASH_STEP_BYTES = 512 * 1024;
 /** zlib's thread waits for a turn of the event loop after each piece of output, so its default of 16 KiB is slow on a busy server. */
 const ZLIB_PIECE_BYTES = 512 * 1024;
 
@@ -76,44 +73,64 @@ export function createMeta(index: number, term: number, nowMs: number, size: num
   };
 }
 
-/** Packs metadata, state and their checksums into a gzipped tar archive. A large state comes in parts, which are never joined. */
-export async function writeArchive(
-  { meta, state }: { readonly meta: SnapshotMeta; readonly state: Uint8Array | readonly Uint8Array[] },
+/** Packs metadata, state and their checksums into a gzipped tar archive, as fast as that is read. */
+export async function* packArchive(
+  meta: SnapshotMeta,
+  state: { readonly size: number; readonly slices: Iterable<Uint8Array> },
   clock: Clock,
-): Promise<Uint8Array> {
+): AsyncGenerator<Uint8Array> {
   const tar = pack();
-  const addFile = async (name: string, parts: readonly Uint8Array[]): Promise<string> => {
+  const addFile = async (name: string, size: number, slices: Iterable<Uint8Array>): Promise<string> => {
     const hash = createHash('sha256');
-    const entry = tar.entry({ name, size: sizeOf(parts), mode: 0o600 });
-    await pipeline(hashed(parts, hash, new SliceQueue(clock)), entry);
+    await pipeline(hashed(slices, hash, new SliceQueue(clock)), tar.entry({ name, size, mode: 0o600 }));
     return `${hash.digest('hex')}  ${name}\n`;
   };
+  const addText = (name: string, text: string): Promise<string> => addFile(name, Buffer.byteLength(text), [Buffer.from(text)]);
   const addFiles = async (): Promise<void> => {
-    const sums = [await addFile(META, [Buffer.from(JSON.stringify(meta))]), await addFile(STATE, [state].flat())];
-    await addFile(SUMS, [Buffer.from(sums.join(''))]);
+    await addText(SUMS, (await addText(META, JSON.stringify(meta))) + (await addFile(STATE, state.size, state.slices)));
     tar.finalize();
   };
-  const output: Buffer[] = [];
-  const compressing = pipeline(tar, createGzip({ level: 1, chunkSize: ZLIB_PIECE_BYTES }), async (source) => {
-    for await (const part of source) output.push(part as Buffer);
-  });
-  await Promise.all([addFiles(), compressing]);
-  return new SliceQueue(clock).runNow(joinInSteps(output));
+  const gzip = createGzip({ level: 1, chunkSize: ZLIB_PIECE_BYTES });
+  Promise.all([addFiles(), pipeline(tar, gzip)]).catch((error: Error) => gzip.destroy(error));
+  yield* gzip;
 }
 
-/** Passes the parts on in pieces of a size that suits zlib, and adds them to the hash. */
-async function* hashed(parts: readonly Uint8Array[], hash: Hash, slices: SliceQueue): AsyncGenerator<Buffer> {
-  for (let next = 0; next < parts.length; ) {
+/** Like `packArchive`, for a state and an archive that are in memory. */
+export function writeArchive({ meta, state }: SnapshotContent, clock: Clock): Promise<Uint8Array> {
+  return joinParts(packArchive(meta, { size: state.length, slices: [state] }, clock), clock);
+}
+
+/** Passes the slices on in pieces of a size that suits zlib, and adds them to the hash. */
+async function* hashed(slices: Iterable<Uint8Array>, hash: Hash, queue: SliceQueue): AsyncGenerator<Buffer> {
+  const rest = slices[Symbol.iterator]();
+  function* nextPiece(): Steps<Buffer> {
     const group: Uint8Array[] = [];
-    while (next < parts.length && sizeOf(group) < ZLIB_PIECE_BYTES) group.push(parts[next++]!);
-    const piece = Buffer.concat(group);
-    await slices.runNow(hashInSteps(piece, hash));
-    yield piece;
+    for (let bytes = 0; bytes < ZLIB_PIECE_BYTES; yield) {
+      const next = rest.next();
+      if (next.done === true) break;
+      hash.update(next.value);
+      group.push(next.value);
+      bytes += next.value.length;
+    }
+    return Buffer.concat(group);
   }
+  for (let piece = await queue.runNow(nextPiece()); piece.length > 0; piece = await queue.runNow(nextPiece())) yield piece;
 }
 
-export function* joinInSteps(parts: readonly Uint8Array[]): Steps<Buffer> {
-  const joined = Buffer.allocUnsafe(sizeOf(parts));
+/** Joins a stream, for callers that take only whole values. @throws LictorError `too-large` */
+export async function joinParts(stream: AsyncIterable<Uint8Array>, clock: Clock): Promise<Buffer> {
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  for await (const part of stream) {
+    size += part.length;
+    if (size > MAX_JOINED_BYTES) throw new LictorError('too-large', `a snapshot above ${MAX_JOINED_BYTES} bytes has to be streamed`);
+    parts.push(part);
+  }
+  return new SliceQueue(clock).runNow(joinInSteps(parts, size));
+}
+
+function* joinInSteps(parts: readonly Uint8Array[], size: number): Steps<Buffer> {
+  const joined = Buffer.allocUnsafe(size);
   let end = 0;
   for (const part of parts) {
     joined.set(part, end);
@@ -123,22 +140,80 @@ export function* joinInSteps(parts: readonly Uint8Array[]): Steps<Buffer> {
   return joined;
 }
 
-export function sizeOf(parts: readonly Uint8Array[]): number {
-  return parts.reduce((sum, part) => sum + part.length, 0);
+/**
+ * Unpacks an archive of any size as fast as its state is read, and verifies every checksum in it.
+ * @throws LictorError `rejected` with Consul's message, or the error of `consume`
+ */
+export async function consumeArchive<Result>(
+  archive: Parts,
+  clock: Clock,
+  consume: StateConsumer<Result>,
+): Promise<ConsumedArchive<Result>> {
+  let meta: SnapshotMeta | undefined;
+  const pieces = (async function* () {
+    meta = yield* unpack(archive, new SliceQueue(clock));
+  })();
+  const first = await pieces.next();
+  const isConsul = first.done !== true && isConsulState(first.value);
+  async function* state(): AsyncGenerator<Uint8Array> {
+    for (let next = first; next.done !== true; next = await pieces.next()) yield next.value;
+  }
+  try {
+    const result = await consume(state(), isConsul);
+    assert(meta !== undefined, 'the state of an archive was not read to its end');
+    return { meta, isConsul, result };
+  } catch (error) {
+    // A wrong checksum explains why a state is refused, so it is reported first.
+    if (!(error instanceof LictorError) || error.code === 'rejected') await drain(pieces);
+    throw error;
+  } finally {
+    await pieces.return();
+  }
 }
 
 /**
- * Unpacks an archive and verifies every checksum in it.
- * @param consulSink Gets a state of Consul while it is unpacked, which is before it is verified. The result's state is then empty.
- * @throws LictorError `rejected` with Consul's message
+ * Checks whether an archive of any size could be restored, without restoring it. The records of Consul's state are not checked.
+ * @throws LictorError `rejected` with the message of a restore
  */
-export async function readArchive(archive: Uint8Array, clock: Clock, consulSink?: StateSink): Promise<CheckedSnapshot> {
-  assertGzip(archive);
-  const files = await unpack(archive, new SliceQueue(clock), consulSink);
-  verify(files);
-  const meta = readMeta(files.get(META)?.bytes.toString() ?? '');
-  const { bytes: state = new Uint8Array(0), isConsul = false } = files.get(STATE) ?? {};
-  return { meta, state, isConsul };
+export function verifyArchive(archive: Parts, clock: Clock): Promise<ConsumedArchive<void>> {
+  return inspectArchive(archive, clock, drain);
+}
+
+/** Like `verifyArchive`, and passes the state on while it is checked. */
+export function inspectArchive<Result>(archive: Parts, clock: Clock, consume: StateConsumer<Result>): Promise<ConsumedArchive<Result>> {
+  return consumeArchive(archive, clock, (state, isConsul) => consume(isConsul ? state : checked(state, new SliceQueue(clock)), isConsul));
+}
+
+async function* checked(state: AsyncIterable<Uint8Array>, slices: SliceQueue): AsyncGenerator<Uint8Array> {
+  const decoder = new SnapshotDecoder(ALL_TABLES);
+  for await (const piece of state) {
+    await slices.runNow(decoder.pushInSteps(piece));
+    decoder.dropRows();
+    yield piece;
+  }
+  await slices.runNow(decoder.finish());
+}
+
+async function drain(parts: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const _ of parts);
+}
+
+/** Like `consumeArchive`, for an archive and a state that fit into memory. */
+export async function readArchive(archive: Uint8Array, clock: Clock): Promise<CheckedSnapshot> {
+  const { meta, isConsul, result } = await consumeArchive([archive], clock, (state) => joinParts(state, clock));
+  return { meta, state: result, isConsul };
+}
+
+async function* withGzipHeader(archive: Parts): AsyncGenerator<Uint8Array> {
+  let head = Buffer.alloc(0);
+  for await (const part of archive) {
+    if (head.length < GZIP_HEADER_BYTES) {
+      head = Buffer.concat([head, part.subarray(0, GZIP_HEADER_BYTES)]);
+      if (head.length >= GZIP_HEADER_BYTES) assertGzip(head);
+    }
+    yield part;
+  }
+  assertGzip(head);
 }
 
 /** Checks the gzip header. The messages are those of Go's gzip reader, which Consul shows. */
@@ -150,55 +225,43 @@ function assertGzip(archive: Uint8Array): void {
   throw rejected(`failed to decompress snapshot: ${reason}`);
 }
 
-async function unpack(archive: Uint8Array, slices: SliceQueue, consulSink: StateSink | undefined): Promise<Map<string, UnpackedFile>> {
+/** Yields the state in pieces, and returns the metadata when all checksums are right. */
+async function* unpack(archive: Parts, slices: SliceQueue): AsyncGenerator<Uint8Array, SnapshotMeta> {
   const files = new Map<string, UnpackedFile>();
   let isTar = false;
-  const maxStateBytes = Math.min(MAX_STATE_BYTES, Math.max(UNCHECKED_STATE_BYTES, archive.length * MAX_INFLATION));
   const untar = extract();
-  const reading = (async () => {
+  const inflating = pipeline(withGzipHeader(archive), createGunzip({ chunkSize: ZLIB_PIECE_BYTES }), untar);
+  // Its error also ends the loop below.
+  inflating.catch(() => undefined);
+  try {
     for await (const entry of untar) {
       isTar = true;
       const { name, size } = entry.header;
       if (name !== META && name !== STATE && name !== SUMS) throw new Error(`unexpected file ${JSON.stringify(name)} in snapshot`);
       if (files.has(name)) throw new Error(`file ${JSON.stringify(name)} twice in snapshot`);
-      const file = { name, size, maxBytes: name === STATE ? maxStateBytes : MAX_SMALL_BYTES };
-      files.set(name, await readFile(entry as AsyncIterable<Buffer>, file, slices, consulSink));
+      if (name !== STATE && size > MAX_SMALL_BYTES) throw new Error(`file ${JSON.stringify(name)} is too large`);
+      files.set(name, yield* readFile(entry as AsyncIterable<Buffer>, name === STATE, slices));
     }
-  })();
-  const gunzip = createGunzip({ chunkSize: ZLIB_PIECE_BYTES });
-  const inflating = pipeline([Buffer.from(archive.buffer, archive.byteOffset, archive.byteLength)], gunzip, untar);
-  const [read, inflated] = await Promise.allSettled([reading, inflating]);
-  const failed = [read, inflated].find((each) => each.status === 'rejected');
-  if (failed?.status === 'rejected') {
-    const reason = reasonOf(failed.reason);
+    await inflating;
+  } catch (error) {
+    if (error instanceof LictorError) throw error;
     const what = isTar ? 'failed reading snapshot' : 'the file inside is no tar archive';
-    throw rejected(`failed to read snapshot file: ${what}: ${reason}`, failed.reason);
+    throw rejected(`failed to read snapshot file: ${what}: ${reasonOf(error)}`, error);
   }
-  return files;
+  verify(files);
+  return readMeta(files.get(META)?.text ?? '');
 }
 
-/** Copies and hashes each part as it arrives, while zlib's thread inflates the next. */
-async function readFile(
-  parts: AsyncIterable<Buffer>,
-  { name, size, maxBytes }: { readonly name: string; readonly size: number; readonly maxBytes: number },
-  slices: SliceQueue,
-  consulSink: StateSink | undefined,
-): Promise<UnpackedFile> {
-  let bytes: Buffer | undefined;
-  let isConsul = false;
+/** Hashes each piece as it arrives, while zlib's thread inflates the next. */
+async function* readFile(content: Parts, isState: boolean, slices: SliceQueue): AsyncGenerator<Uint8Array, UnpackedFile> {
   const hash = createHash('sha256');
-  let end = 0;
-  for await (const part of parts) {
-    if (end === 0) {
-      isConsul = name === STATE && isConsulState(part);
-      if (size > maxBytes * (isConsul ? CONSUL_ALLOWANCE : 1)) throw new Error(`file ${JSON.stringify(name)} is too large`);
-    }
-    if (isConsul && consulSink !== undefined) await slices.runNow(consulSink(part));
-    else (bytes ??= Buffer.allocUnsafe(size)).set(part, end);
-    end += part.length;
-    await slices.runNow(hashInSteps(part, hash));
+  const kept: Uint8Array[] = [];
+  for await (const { bytes } of partsOf(content, ZLIB_PIECE_BYTES)) {
+    await slices.runNow(mapInSteps([bytes], (piece) => hash.update(piece)));
+    if (isState) yield bytes;
+    else kept.push(bytes);
   }
-  return { bytes: bytes?.subarray(0, end) ?? Buffer.alloc(0), sha256: hash.digest('hex'), isConsul };
+  return { text: Buffer.concat(kept).toString(), sha256: hash.digest('hex') };
 }
 
 /** Translates an error of zlib or tar-stream to the message that Go, and so Consul, has for it. */
@@ -211,7 +274,7 @@ function reasonOf(error: unknown): string {
 /** Checks that the list of checksums has exactly the files of the archive, and that each checksum is right. */
 function verify(files: ReadonlyMap<string, UnpackedFile>): void {
   const listed = new Map<string, string>();
-  for (const line of (files.get(SUMS)?.bytes.toString() ?? '').split('\n')) {
+  for (const line of (files.get(SUMS)?.text ?? '').split('\n')) {
     const [sum, name] = line.split('  ');
     if (sum !== undefined && name !== undefined) listed.set(name, sum);
   }
@@ -235,13 +298,6 @@ function readMeta(text: string): SnapshotMeta {
   return meta as SnapshotMeta;
 }
 
-function* hashInSteps(bytes: Uint8Array, hash: Hash): Steps {
-  for (let start = 0; start < bytes.length; start += HASH_STEP_BYTES) {
-    hash.update(bytes.subarray(start, start + HASH_STEP_BYTES));
-    yield;
-  }
-}
-
 function corrupt(why: string): LictorError {
   return rejected(`failed to read snapshot file: failed checking integrity of snapshot: ${why}`);
 }
@@ -250,14 +306,10 @@ function rejected(message: string, cause?: unknown): LictorError {
   return new LictorError('rejected', message, { cause });
 }
 
-/**
- * Checks whether an archive could be restored, without restoring it.
- * @throws LictorError `rejected` with the message of a restore
- */
+/** Like `verifyArchive`, for an archive and a state that fit into memory. */
 export async function checkSnapshot(archive: Uint8Array, clock: Clock): Promise<CheckedSnapshot> {
-  const content = await readArchive(archive, clock);
-  if (!content.isConsul) await new SliceQueue(clock).runNow(decodeSnapshot(content.state, ALL_TABLES));
-  return content;
+  const { meta, isConsul, result } = await inspectArchive([archive], clock, (state) => joinParts(state, clock));
+  return { meta, state: result, isConsul };
 }
 
 /** Whether Consul wrote the state that begins with these bytes. */

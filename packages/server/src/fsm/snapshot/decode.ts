@@ -1,4 +1,4 @@
-import type { Steps } from '@lictor/base';
+import { runToEnd, type Steps } from '@lictor/base';
 import { LictorError, type RaftIndex, schema } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
 import { TableLoader } from '../../state/table-loader.ts';
@@ -9,6 +9,7 @@ import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { isConfigEntry } from '../config-entries/guards.ts';
 import {
   type BucketsRecord,
+  BUFFERED_STATE_BYTES,
   endRecord,
   MAX_RECORD_BYTES,
   RECORD_TYPES,
@@ -26,12 +27,15 @@ export interface DecodedSnapshot {
 
 /** The number of bytes that one step decodes, which takes about a millisecond. */
 const STEP_BYTES = 64 * 1024;
+/** The number of bytes that are joined to an unfinished record at a time. */
+const PIECE_BYTES = 512 * 1024;
 const END_BYTES = encodeEnd(0).length;
 const NOTHING = Buffer.alloc(0);
 
 /** Decodes the output of `encodeSnapshot` from pieces of any size. Besides the tables, it buffers at most one record and one piece. */
 export class SnapshotDecoder {
   readonly #byName: ReadonlyMap<string, Table<never>>;
+  readonly #maxRecordBytes: number;
   readonly #loaders = new Map<string, TableLoader>();
   readonly #reader = new RecordReader();
   #current: OpenTable | undefined;
@@ -41,28 +45,36 @@ export class SnapshotDecoder {
   /** The checksum of the bytes before `#rest`. */
   #checksum = 0;
 
-  constructor(known: readonly Table<never>[]) {
+  constructor(known: readonly Table<never>[], maxRecordBytes = MAX_RECORD_BYTES) {
+    this.#maxRecordBytes = maxRecordBytes;
     this.#byName = new Map(known.map((table) => [table.name, table]));
+  }
+
+  /** The bytes that follow the last decoded record. */
+  get rest(): Uint8Array {
+    return this.#rest;
   }
 
   /** @throws LictorError `rejected` when the bytes are damaged or not a Lictor snapshot */
   push(bytes: Uint8Array): void {
-    const held = Buffer.concat([this.#rest, bytes]);
-    const sure = held.subarray(0, Math.max(0, held.length - END_BYTES));
-    this.#reader.open(sure);
-    this.#readAll(sure);
-    const { end } = this.#reader;
-    this.#checksum = crc32(held.subarray(0, end), this.#checksum);
-    this.#rest = held.subarray(end);
-    if (this.#rest.length > MAX_RECORD_BYTES + END_BYTES) throw damaged('a record is too large');
+    runToEnd(this.pushInSteps(bytes));
   }
 
-  /** Like `push`, for input of any length. */
-  *pushInSteps(bytes: Uint8Array): Steps {
-    for (let start = 0; start < bytes.length; start += STEP_BYTES) {
-      this.push(bytes.subarray(start, start + STEP_BYTES));
-      yield;
-    }
+  /** Like `push`. It returns the bytes of the records that these have completed. */
+  *pushInSteps(bytes: Uint8Array): Steps<Uint8Array> {
+    return yield* this.#take(Buffer.concat([this.#rest, bytes]), END_BYTES, false);
+  }
+
+  /** Like `pushInSteps`, for bytes that never change and have no part of the end record. Long values of rows stay views of them. */
+  *adopt(bytes: Uint8Array): Steps {
+    const held = this.#rest.length === 0 ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : Buffer.concat([this.#rest, bytes]);
+    yield* this.#take(held, 0, true);
+  }
+
+  /** Drops the rows so far, for a caller that only checks the snapshot. The result of `finish` is then incomplete. */
+  dropRows(): void {
+    this.#loaders.clear();
+    if (this.#current !== undefined) this.#current = beginTable(this.#current.record, this.#byName);
   }
 
   /** Checks the end of the snapshot, and builds the secondary indexes. @throws LictorError `rejected` */
@@ -78,17 +90,32 @@ export class SnapshotDecoder {
     return { lastIndex: this.#lastIndex, tables };
   }
 
-  #readAll(bytes: Buffer): void {
+  *#take(held: Buffer, keptBytes: number, isShared: boolean): Steps<Uint8Array> {
+    const sure = held.subarray(0, Math.max(0, held.length - keptBytes));
+    this.#reader.open(sure, isShared);
+    yield* this.#readAll(sure);
+    const records = held.subarray(0, this.#reader.end);
+    if (records.length > 0) this.#checksum = crc32(records, this.#checksum);
+    this.#rest = held.subarray(records.length);
+    if (this.#rest.length > this.#maxRecordBytes + END_BYTES) throw damaged('a record is too large');
+    yield;
+    return records;
+  }
+
+  *#readAll(bytes: Buffer): Steps {
     if (this.#lastIndex === undefined) {
       const header = this.#read(0);
       if (header === undefined) return;
       this.#lastIndex = readHeader(header);
     }
-    for (;;) {
+    for (let pausedAt = 0; ; ) {
       const type = bytes[this.#reader.end];
       const record = this.#read(this.#reader.end + 1);
       if (type === undefined || record === undefined) return;
       this.#add(type, record);
+      if (this.#reader.end - pausedAt < STEP_BYTES) continue;
+      pausedAt = this.#reader.end;
+      yield;
     }
   }
 
@@ -119,7 +146,32 @@ export class SnapshotDecoder {
  */
 export function* decodeSnapshot(bytes: Uint8Array | readonly Uint8Array[], known: readonly Table<never>[]): Steps<DecodedSnapshot> {
   const decoder = new SnapshotDecoder(known);
-  for (const part of [bytes].flat()) yield* decoder.pushInSteps(part);
+  for (const part of [bytes].flat()) {
+    for (let start = 0; start < part.length; start += PIECE_BYTES) yield* decoder.pushInSteps(part.subarray(start, start + PIECE_BYTES));
+  }
+  return yield* decoder.finish();
+}
+
+/** Like `decodeSnapshot`, for a stream. It blocks the event loop, and is for the command line. */
+export async function decodeStream(state: AsyncIterable<Uint8Array>, known: readonly Table<never>[]): Promise<DecodedSnapshot> {
+  const decoder = new SnapshotDecoder(known);
+  for await (const piece of state) decoder.push(piece);
+  return runToEnd(decoder.finish());
+}
+
+/**
+ * Decodes the chunks of a restore. The long values of a long state stay views of them, so that the log, the chunks and the new state have
+ * one copy together. A chunk then stays in memory while one of its values does.
+ * @throws LictorError `rejected`
+ */
+export function* decodeChunks(chunks: readonly Uint8Array[], known: readonly Table<never>[]): Steps<DecodedSnapshot> {
+  const decoder = new SnapshotDecoder(known);
+  let bytesLeft = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+  const isLong = bytesLeft > BUFFERED_STATE_BYTES;
+  for (const chunk of chunks) {
+    bytesLeft -= chunk.length;
+    yield* isLong && bytesLeft >= END_BYTES ? decoder.adopt(chunk) : decoder.pushInSteps(chunk);
+  }
   return yield* decoder.finish();
 }
 
@@ -139,6 +191,7 @@ function readHeader(header: DecodedRecord): number {
 /** The table whose records are being read. */
 interface OpenTable {
   readonly name: string;
+  readonly record: Omit<TableRecord, 'Record'>;
   readonly loader: TableLoader;
   readonly rowType: number;
   readonly isRow: (row: unknown) => boolean;
@@ -149,7 +202,7 @@ function beginTable(record: Omit<TableRecord, 'Record'>, known: ReadonlyMap<stri
   if (table === undefined) throw damaged(`table ${JSON.stringify(record.Table)} is not known to this version`);
   const { name } = table;
   const loader = new TableLoader(table, record.Index, record.Extinctions, record.Floor);
-  return { name, loader, rowType: RECORD_TYPES.row(name), isRow: guardRowsOf(table) };
+  return { name, record, loader, rowType: RECORD_TYPES.row(name), isRow: guardRowsOf(table) };
 }
 
 function addRecord(open: OpenTable, type: number, record: DecodedRecord): void {

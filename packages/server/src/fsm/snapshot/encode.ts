@@ -15,6 +15,8 @@ import {
 /** The size of a slice. Encoding one takes well under a millisecond. */
 const SLICE_BYTES = 64 * 1024;
 const BUCKETS_PER_RECORD = 256;
+/** Names can be as long as a log entry, so their total length also ends a record. */
+const BUCKET_VALUES_LENGTH = 256 * 1024;
 /** The number of index entries after which the generator yields even without output. */
 const ENTRIES_PER_PAUSE = 2048;
 
@@ -63,6 +65,7 @@ function* encodeBuckets(index: IndexState, sink: SliceSink): Generator<Uint8Arra
   const entries = index.entries.entries();
   let entry = entries.next();
   let visited = 0;
+  let valuesLength = 0;
   let buckets: (readonly [string, number])[] = [];
   for (const [value, bucket] of index.buckets.entries()) {
     const prefix = entryPrefix(value);
@@ -71,10 +74,13 @@ function* encodeBuckets(index: IndexState, sink: SliceSink): Generator<Uint8Arra
       newest = Math.max(newest, entry.value[1].ModifyIndex);
       if (++visited % ENTRIES_PER_PAUSE === 0) yield NOTHING;
     }
-    if (bucket.index !== newest) buckets.push([value, bucket.index]);
-    if (buckets.length < BUCKETS_PER_RECORD) continue;
+    if (bucket.index === newest) continue;
+    buckets.push([value, bucket.index]);
+    valuesLength += value.length;
+    if (buckets.length < BUCKETS_PER_RECORD && valuesLength < BUCKET_VALUES_LENGTH) continue;
     sink.record(RECORD_TYPES.index, bucketsRecord(index.name, buckets));
     buckets = [];
+    valuesLength = 0;
     if (sink.isFull) yield sink.take();
   }
   if (buckets.length > 0) sink.record(RECORD_TYPES.index, bucketsRecord(index.name, buckets));

@@ -8,8 +8,15 @@
 export const SNAPSHOT_FORMAT = 'lictor';
 export const SNAPSHOT_VERSION = 1;
 
-/** Larger than any valid row. Without this limit, a forged length could make a decoder buffer the whole input. */
-export const MAX_RECORD_BYTES = 8 * 1024 * 1024;
+/**
+ * The limits of a record in an archive. A row can be larger than a log entry, because it combines several, and Consul's values can be too.
+ * Without a limit, a forged length could make a decoder buffer the whole input.
+ */
+export const MAX_RECORD_BYTES = 64 * 1024 * 1024;
+export const MAX_RECORD_VALUES = 16_000_000;
+
+/** A state up to this size stays in memory while it is saved or restored, which spares a second pass over it. */
+export const BUFFERED_STATE_BYTES = 32 * 1024 * 1024;
 
 export interface SnapshotHeader {
   /** The applied index of the state, under Consul's name for the field. */

@@ -1,2 +1,2 @@
-export { type DecodedSnapshot, decodeSnapshot, SnapshotDecoder } from './decode.ts';
+export { type DecodedSnapshot, decodeChunks, decodeSnapshot, decodeStream, SnapshotDecoder } from './decode.ts';
 export { encodeSnapshot } from './encode.ts';

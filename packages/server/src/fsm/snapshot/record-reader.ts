@@ -1,6 +1,7 @@
 import { decodeMsgpack } from '../../msgpack/codec.ts';
 import { measureMsgpack } from '../../msgpack/measure.ts';
 import { readHead, skipMsgpack } from '../../msgpack/walk.ts';
+import { MAX_RECORD_VALUES } from './format.ts';
 
 export type DecodedRecord = Readonly<Record<string, unknown>>;
 
@@ -38,9 +39,11 @@ export class RecordReader {
   #fields: Field[] = [];
   #slab = Buffer.alloc(0);
   #slabUsed = 0;
+  #isShared = false;
 
-  /** Continues with another piece, which begins with a record. */
-  open(bytes: Buffer): void {
+  /** Continues with another piece, which begins with a record. With `isShared`, long byte strings are views of it instead of copies. */
+  open(bytes: Buffer, isShared = false): void {
+    this.#isShared = isShared;
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#fields = [];
@@ -78,7 +81,7 @@ export class RecordReader {
   }
 
   #faultAt(start: number): string | undefined {
-    const end = measureMsgpack(this.#bytes, start);
+    const end = measureMsgpack(this.#bytes, start, MAX_RECORD_VALUES);
     return typeof end === 'string' ? end : undefined;
   }
 
@@ -117,7 +120,9 @@ export class RecordReader {
     const keyEnd = skipMsgpack(bytes, start) ?? start;
     const end = skipMsgpack(bytes, keyEnd) ?? keyEnd;
     const name = knownName ?? (decodeMsgpack(bytes.subarray(start, keyEnd)) as string);
-    return { name, value: decodeMsgpack(bytes.subarray(keyEnd, end)), start, keyBytes: keyEnd - start, end };
+    const head = readHead(bytes, keyEnd);
+    const value = head?.kind === 'binary' ? this.#copy(head.start, head.end) : decodeMsgpack(bytes.subarray(keyEnd, end));
+    return { name, value, start, keyBytes: keyEnd - start, end };
   }
 
   #isAscii(start: number, end: number): boolean {
@@ -130,6 +135,7 @@ export class RecordReader {
   #copy(start: number, end: number): Buffer {
     const length = end - start;
     if (length > MAX_SHARED_BYTES) {
+      if (this.#isShared) return this.#bytes.subarray(start, end);
       const own = Buffer.allocUnsafeSlow(length);
       this.#bytes.copy(own, 0, start, end);
       return own;

@@ -12,7 +12,8 @@ import { kvTable } from '../../state/tables/kv.ts';
 import { createTestStore, type TestStore } from '../../testing/index.ts';
 import type { KvOperation } from '@lictor/protocol';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
-import { endRecord, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
+import { MAX_ENTRY_VALUES } from '../../msgpack/measure.ts';
+import { endRecord, MAX_RECORD_BYTES, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
 import { encodeSnapshot, SnapshotDecoder } from './index.ts';
 
 const kvWrite = fc.record({
@@ -105,12 +106,38 @@ describe('FSM snapshot', () => {
     );
   });
 
+  it('keeps the records of an index with long values within what released servers read', () => {
+    const test = createTestStore();
+    const row = (Key: string, Session: string) => ({
+      Key,
+      Session,
+      Value: Buffer.of(),
+      Flags: 0,
+      LockIndex: 0,
+      CreateIndex: 0,
+      ModifyIndex: 0,
+    });
+    for (let name = 0; name < 100; name++) {
+      test.write((txn) => ['a', 'b'].map((key) => txn.put(kvTable, row(`${key}${name}`, String(name).padEnd(100_000)))));
+      test.write((txn) => txn.remove(kvTable, `b${name}`));
+    }
+    expect(Math.max(...[...encodeSnapshot(test.store.snapshot())].map(({ length }) => length))).toBeLessThan(8 * 1024 * 1024);
+  });
+
+  it('restores a row with more values than a log entry has, as a check has with the tags of its service', () => {
+    const test = createTestStore();
+    const Tags = Array.from({ length: MAX_ENTRY_VALUES }, () => '');
+    const row = { Key: 'a', Session: '', Value: Buffer.of(), Flags: 0, LockIndex: 0, CreateIndex: 0, ModifyIndex: 0, Tags };
+    test.write((txn) => txn.put(kvTable, row));
+    expect(restored(encode(test.store)).reader().count(kvTable)).toBe(1);
+  });
+
   it('does not make the decoder buffer a forged length', () => {
     const decoder = new SnapshotDecoder(ALL_TABLES);
     const announced = Buffer.from([0xde, 0x00, 0x01, 0xa1, 0x61, 0xc6, 0x7f, 0xff, 0xff, 0xff]);
     expect(() => {
       decoder.push(announced);
-      for (let megabytes = 0; megabytes < 16; megabytes++) decoder.push(Buffer.alloc(1024 * 1024));
+      for (let halves = 0; halves < 3; halves++) decoder.push(Buffer.alloc(MAX_RECORD_BYTES / 2));
     }).toThrow('a record is too large');
   });
 

@@ -139,6 +139,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'Operator.AutopilotState': [{}],
     'Operator.RaftGetConfiguration': [{}],
     'Operator.Usage': [{}],
+    'Snapshot.Download': [{}],
     'Snapshot.Save': [{}],
   };
 }
@@ -165,7 +166,7 @@ async function callersOf(server: GuardedServer) {
 async function outcome<M extends ReadMethod>(server: GuardedServer, method: M, request: RpcRequest<M>, token: Secret): Promise<string> {
   try {
     const { value } = await server.port.call(method, request as never, { token });
-    return method === 'Snapshot.Save'
+    return method.startsWith('Snapshot.')
       ? 'an archive'
       : JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each)).replace(
           /^\{"Service":"canary","Nodes"/,
@@ -212,6 +213,7 @@ const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Operator.RaftGetConfiguration',
   'Operator.Usage',
   'Peering.Activity',
+  'Snapshot.Download',
   'Snapshot.Save',
   'Tap.Marks',
   'Tap.Orders',
