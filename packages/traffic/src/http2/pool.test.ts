@@ -58,6 +58,18 @@ describe('an HTTP/2 pool', () => {
     expect([await response.outcome, response.body]).toEqual(['complete', 'ok']);
   });
 
+  it('opens no more streams on a connection than the server lets it cancel at once', async () => {
+    const { pool, streams } = await start();
+    const { response } = send(pool);
+    const others = Array.from({ length: 1023 }, () => send(pool, POST).body);
+    await itemOf(streams, others.length);
+    const closed = streams.slice(1).map(closeOf);
+    for (const body of others) body.abort({ kind: 'cancelled', reason: 'the caller has gone' });
+    await Promise.all(closed);
+    streams[0]?.end('ok');
+    expect(await response.outcome).toBe('complete');
+  });
+
   it('gives up on a server that accepts no streams', async () => {
     const { pool, sockets } = await start({ maxConcurrentStreams: 0 });
     expect([await send(pool).response.outcome, sockets.length]).toEqual(['refused', 1]);

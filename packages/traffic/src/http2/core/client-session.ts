@@ -12,6 +12,8 @@ const LAST_STREAM_ID = 2 ** 30 - 1;
  * other callers. nghttp2 allows 1,000 at once, and then 33 a second.
  */
 const RESETS = { burst: 200, perSecond: 30 };
+/** All open streams may be cancelled at once, and together with that burst they must stay below the limit of nghttp2. */
+const MAX_OPEN_STREAMS = 768;
 
 export interface ClientSessionOwner {
   /** Called when the server's first SETTINGS frame has given the limit of concurrent streams. */
@@ -67,7 +69,7 @@ export class ClientSession extends Session {
     super.onSettings(settings);
     const isFirst = this.#streamLimit === undefined;
     const limit = settings.findLast(([id]) => id === MAX_CONCURRENT_STREAMS)?.[1];
-    this.#streamLimit = Math.min(limit ?? this.#streamLimit ?? MAX_STREAMS, MAX_STREAMS);
+    this.#streamLimit = Math.min(limit ?? this.#streamLimit ?? MAX_OPEN_STREAMS, MAX_OPEN_STREAMS);
     if (isFirst) this.#owner.onReady();
   }
 
