@@ -242,3 +242,14 @@ describe('a deleted peering', () => {
     await shareWeb();
   });
 });
+
+it("the leader's certificate for peers is replaced when it was issued by a clock that was ahead", async () => {
+  const { ServerName } = parsePeeringToken(await east.tokenFor('west')).acceptor;
+  const shown = () => east.server.peering?.secureContextFor(ServerName);
+  await peers.until(() => shown() !== undefined);
+  for (const days of [2, -2]) {
+    const before = shown();
+    peers.clock.jumpWallClock(days * 24 * 3_600_000);
+    await expect.poll(() => peers.clock.advance(1000).then(() => shown() !== before)).toBe(true);
+  }
+});

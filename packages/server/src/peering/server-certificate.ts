@@ -8,6 +8,8 @@ import { type PeeringContext, readOwnIdentity } from './context.ts';
 
 /** The shortest time between two requests to the CA, so that incoming handshakes cannot keep it busy. */
 const RETRY_MS = 1000;
+/** The same after a certificate that is not valid yet, because the next is no better while the clock of the CA's provider is ahead. */
+const FUTURE_RETRY_MS = 30_000;
 
 interface Issued {
   readonly serverName: string;
@@ -43,6 +45,7 @@ export class ServerCertificate {
     this.#nextAttemptMs = clock.monotonic() + RETRY_MS;
     try {
       this.#issued = { ...(await this.#issue()), rootId };
+      if (clock.now() < this.#issued.validFromMs) this.#nextAttemptMs = clock.monotonic() + FUTURE_RETRY_MS;
     } catch (error) {
       logger.warn('the certificate for peers could not be issued', { error });
     }
@@ -58,8 +61,7 @@ export class ServerCertificate {
       allowAll,
     );
     const secureContext = createSecureContext({ cert: value.CertPEM, key: key.pem.reveal() });
-    // A provider whose clock is ahead would give no better certificate, so only a clock that is set back makes this one too new.
-    const validFromMs = Math.min(clock.now(), Date.parse(value.ValidAfter));
+    const validFromMs = Date.parse(value.ValidAfter);
     return { serverName, secureContext, validFromMs, renewAtMs: (clock.now() + Date.parse(value.ValidBefore)) / 2 };
   }
 }
