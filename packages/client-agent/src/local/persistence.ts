@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckUpdateStatus } from '@lictor/api';
-import { isObject, messageOf } from '@lictor/base';
+import { isObject, isShortage, messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
 import { DurableFiles } from './durable-files.ts';
@@ -166,7 +166,7 @@ function readRow<T>(file: string, isValid: (value: unknown) => value is T, logge
     }
     throw new Error('unexpected content');
   } catch (error) {
-    if (error instanceof LictorError) throw error;
+    if (error instanceof LictorError || isShortage(error)) throw error;
     const aside = `${file}.damaged`;
     renameSync(file, aside);
     logger.error('a damaged file was renamed; its content is ignored', {
