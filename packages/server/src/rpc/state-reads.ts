@@ -78,7 +78,7 @@ export class StateReads {
 
   /** Answers when the index exceeds `minIndex`, when changed permissions change the answer, or at the end of the wait time. */
   async block(call: ReadCall, minIndex: number): Promise<ReadReply<unknown>> {
-    const { clock, gate, store, tokens } = this.#deps;
+    const { clock, gate, tokens } = this.#deps;
     const { token, query, signal } = call;
     const endMs = clock.monotonic() + gate.waitMs(query.maxWaitMs);
     // The last answer of this wait, after a change of the token has interrupted it. The caller is woken only if the new answer differs.
@@ -87,7 +87,7 @@ export class StateReads {
       const resolved = this.#resolve(call);
       if (known !== undefined) {
         const now = this.#evaluate(call, resolved);
-        if (!this.#isSame(known, now)) return this.#reply(call, now, store.appliedIndex);
+        if (!this.#isSame(known, now)) return this.#replyWithPresentState(call, now);
       } else if (resolved.index > minIndex) {
         return this.#reply(call, this.#evaluate(call, resolved), resolved.index);
       }
@@ -127,8 +127,12 @@ export class StateReads {
   #replyWithCurrentPermissions(call: ReadCall, evaluation: Evaluation, resolved: IndexedAuthorizer): PendingReply {
     const current = this.#resolve(call);
     if (permissionsOf(call, current) === permissionsOf(call, resolved)) return this.#reply(call, evaluation, resolved.index);
-    // The answer shows the present state, so its index cannot be lower than one that the caller knows.
-    return this.#reply(call, this.#evaluate(call, current), call.method.rules.hasRowIndex === true ? 0 : this.#deps.store.appliedIndex);
+    return this.#replyWithPresentState(call, this.#evaluate(call, current));
+  }
+
+  /** The answer shows the present state, so its index cannot be lower than one that the caller knows, unless it has to be that of a row. */
+  #replyWithPresentState(call: ReadCall, evaluation: Evaluation): PendingReply {
+    return this.#reply(call, evaluation, call.method.rules.hasRowIndex === true ? 0 : this.#deps.store.appliedIndex);
   }
 
   #resolve({ method, token }: ReadCall): IndexedAuthorizer {

@@ -335,3 +335,17 @@ describe('the former option `resolveToken`', () => {
     expect((await ends).value).toEqual(['app/a', 'app/b']);
   });
 });
+
+describe('a blocked read of one key', () => {
+  it("has the row's index when the key and the caller's permissions change in one batch", async () => {
+    const server = await start();
+    await put(server, 'token/a', 'app/');
+    const minIndex = (await put(server, 'app/key', 'old')) + 100;
+    const blocked = server.port.call('KVS.Get', { key: 'app/key' }, { token: new Secret('a'), query: { minIndex } });
+    expect(await isAnswered(server, blocked)).toBe(false);
+    await Promise.all([put(server, 'other'), put(server, 'app/key', 'new'), put(server, 'token/a', 'app/,more/')]);
+    await server.clock.advance(600_000);
+    const { meta, value } = await blocked;
+    expect(meta.index).toBe(value?.ModifyIndex);
+  });
+});
