@@ -9,8 +9,6 @@ import type { MemoryGauge } from '@lictor/server/internal';
 const MIB = 1024 * 1024;
 /** V8 counts its young generation in the limit of the heap, but lasting data cannot use it. It has at most this size by default. */
 const YOUNG_BYTES = 96 * MIB;
-/** From this share of the limit on, all resident memory counts as used, because the system ends the process whether or not it is free inside. */
-const RESIDENT_SHARE = 0.95;
 /** The allocator is asked to give memory back when it keeps this much more than it did after the last time. */
 const TRIM_BYTES = 32 * MIB;
 
@@ -43,7 +41,7 @@ export function systemMemoryGauge(): MemoryGauge {
       const estimate = heap + buffers + Math.max(0, peakResident - peakHeld);
       return [
         { kind: 'heap', usedBytes: heap, limitBytes: oldSpaceBytes ?? Math.round(heapLimit - Math.min(YOUNG_BYTES, heapLimit / 4)) },
-        { kind: 'process', usedBytes: resident >= RESIDENT_SHARE * limitBytes ? resident : Math.min(resident, estimate), limitBytes },
+        { kind: 'process', usedBytes: Math.min(resident, estimate), limitBytes },
       ];
     },
     collect: () => {

@@ -15,12 +15,15 @@ export interface MemoryGauge {
 
 type Level = MemoryUsage['level'];
 
-/**
- * The shares of a limit from which a level begins. From 80 % of its heap on, V8 aborts the process when collections take most of the time. A
- * level ends `HYSTERESIS` below its beginning.
- */
-const SHARES = { heap: { short: 0.7, full: 0.8 }, process: { short: 0.75, full: 0.85 } } as const;
+/** From this share of its heap on, V8 aborts the process when collections take most of the time. */
+const FULL_HEAP = 0.8;
+/** What a process keeps free for garbage, requests and LevelDB's buffers: this size, but within these shares of its limit. */
+const RESERVE = { bytes: 96 * 2 ** 20, minShare: 0.15, maxShare: 0.3 } as const;
+/** The warning begins this share of the limit before the refusal, and each level ends `HYSTERESIS` below its beginning. */
+const WARNING = 0.1;
 const HYSTERESIS = 0.05;
+/** Near the limit, this share of it is the most that may be allocated between two collections. */
+const MAX_GARBAGE = 0.06;
 const RANKS: Readonly<Record<Level, number>> = { enough: 0, short: 1, full: 2 };
 /** V8 usually collects by itself within this time, without a long pause, so a mere warning waits for that. */
 const WARN_AFTER_MS = 3000;
@@ -37,6 +40,7 @@ export class MemoryWatch {
   readonly #clock: Clock;
   readonly #logger: Logger;
   #collectedMs = -Infinity;
+  #collectedShare = 0;
   #pauseMs = 0;
   /** Since when the readings have been above the level. */
   #aboveSinceMs: number | undefined;
@@ -59,12 +63,13 @@ export class MemoryWatch {
     if (usage === undefined) return;
     const isAbove = RANKS[usage.level] > RANKS[this.level];
     this.#aboveSinceMs = isAbove ? (this.#aboveSinceMs ?? nowMs) : undefined;
-    if (this.#isCollectionDue(usage.level, nowMs)) {
+    if (this.#isCollectionDue(usage, nowMs)) {
       this.#gauge.collect();
       this.#collectedMs = this.#clock.monotonic();
       this.#pauseMs = this.#collectedMs - nowMs;
       this.#aboveSinceMs = undefined;
       usage = this.#read() ?? usage;
+      this.#collectedShare = shareOf(usage);
     } else if (isAbove) {
       usage = { ...usage, level: this.level };
     }
@@ -72,8 +77,11 @@ export class MemoryWatch {
     this.usage = usage;
   }
 
-  #isCollectionDue(found: Level, nowMs: number): boolean {
+  #isCollectionDue(usage: MemoryUsage, nowMs: number): boolean {
+    const found = usage.level;
     const sinceMs = nowMs - this.#collectedMs;
+    // V8 does not know the limit of the process, so its garbage could pass that limit.
+    if (found === 'full' && shareOf(usage) >= this.#collectedShare + MAX_GARBAGE) return true;
     if (found === 'full' && this.level !== 'full') return sinceMs >= URGENT_PAUSES * this.#pauseMs;
     // A server that refuses writes or idles allocates little, so V8 would not notice by itself what deletions have freed.
     const calmMs = Math.max(MIN_CALM_MS, CALM_PAUSES * this.#pauseMs);
@@ -89,9 +97,11 @@ export class MemoryWatch {
   }
 
   #levelOf(reading: MemoryReading): Level {
-    const reaches = (level: 'short' | 'full'): boolean =>
-      shareOf(reading) >= SHARES[reading.kind][level] - (RANKS[this.level] >= RANKS[level] ? HYSTERESIS : 0);
-    return reaches('full') ? 'full' : reaches('short') ? 'short' : 'enough';
+    const reserve = Math.min(Math.max(RESERVE.bytes / reading.limitBytes, RESERVE.minShare), RESERVE.maxShare);
+    const full = reading.kind === 'heap' ? FULL_HEAP : 1 - reserve;
+    const reaches = (level: Level, share: number): boolean =>
+      shareOf(reading) >= share - (RANKS[this.level] >= RANKS[level] ? HYSTERESIS : 0);
+    return reaches('full', full) ? 'full' : reaches('short', full - WARNING) ? 'short' : 'enough';
   }
 
   #logChange(usage: MemoryUsage): void {

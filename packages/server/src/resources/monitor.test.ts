@@ -43,7 +43,7 @@ describe('a server near its memory limit', () => {
   });
 
   it('warns, then refuses, and accepts writes again only clearly below the limit', async () => {
-    expect(await levelAt(70)).toBe('short');
+    expect(await levelAt(71)).toBe('short');
     await kv('set', 'a');
     expect(await levelAt(80)).toBe('full');
     await expect(kv('set', 'b')).rejects.toMatchObject({

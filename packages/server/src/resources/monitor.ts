@@ -23,9 +23,11 @@ export interface ResourceMonitorDeps {
 
 const MIB = 1024 * 1024;
 const INTERVAL_MS = 1000;
-/** While the state changes, memory is read this often, because writers can add a hundred megabytes in a second. */
-const BUSY_INTERVAL_MS = 20;
-/** The least time between two snapshots that are to free memory, and between two attempts to hand over. */
+/** Memory is read this often while the state changes or half of a limit is used, because a second is enough for a hundred megabytes. */
+const BUSY_INTERVAL_MS = 50;
+/** The pause after a snapshot that was to free memory, as a multiple of its duration. */
+const COMPACTION_PAUSES = 4;
+/** The least time between two attempts to hand over. */
 const RETRY_MS = 10_000;
 /** A disk is nearly full below this share of its size, but at least below the first of these sizes and at most below the second. */
 const LOW_DISK = { share: 0.1, minBytes: 64 * MIB, maxBytes: 1024 * MIB } as const;
@@ -43,7 +45,8 @@ export class ResourceMonitor implements ResourceGuard {
   readonly #memory: MemoryWatch | undefined;
   #timer: Timer | undefined;
   #checkedMs = -Infinity;
-  #compactedMs = -Infinity;
+  #measuredMs = -Infinity;
+  #nextCompactionMs = -Infinity;
   #handedOverMs = -Infinity;
   #isMeasuring = false;
   #isDiskLow = false;
@@ -58,8 +61,12 @@ export class ResourceMonitor implements ResourceGuard {
 
   start(): void {
     if (this.#memory === undefined && this.#deps.measureDisk === undefined) return;
-    this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => this.start());
+    const { clock } = this.#deps;
+    const usage = this.#memory?.usage;
+    this.#timer = clock.setTimer(usage !== undefined && shareOf(usage) >= 0.5 ? BUSY_INTERVAL_MS : INTERVAL_MS, () => this.start());
     this.#checkMemory();
+    if (clock.monotonic() - this.#measuredMs < INTERVAL_MS - BUSY_INTERVAL_MS) return;
+    this.#measuredMs = clock.monotonic();
     this.#deps.memory?.trim();
     void this.#checkDisk();
   }
@@ -108,12 +115,20 @@ export class ResourceMonitor implements ResourceGuard {
     // Without a disk, a snapshot would take more memory than it frees.
     if (measureDisk === undefined) return;
     if (usage.kind === 'process') consensus().fitLogTo(usage.limitBytes);
-    if (usage.level !== 'full' || nowMs - this.#compactedMs < RETRY_MS) return;
-    // The log in memory still holds the values that were deleted or replaced. Raft logs a failure itself.
-    this.#compactedMs = nowMs;
-    consensus()
+    if (usage.level === 'full' && nowMs >= this.#nextCompactionMs) void this.#compact();
+  }
+
+  /** The log in memory still holds the values that were deleted or replaced. */
+  async #compact(): Promise<void> {
+    const { clock, consensus } = this.#deps;
+    const startMs = clock.monotonic();
+    this.#nextCompactionMs = Infinity;
+    // Raft logs a failure itself.
+    await consensus()
       .compact()
       .catch(() => undefined);
+    const endMs = clock.monotonic();
+    this.#nextCompactionMs = endMs + Math.max(INTERVAL_MS, COMPACTION_PAUSES * (endMs - startMs));
   }
 
   async #checkDisk(): Promise<void> {
