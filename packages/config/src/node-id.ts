@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@lictor/base/system';
 import { type Random, randomUuid } from '@lictor/protocol';
@@ -18,6 +18,8 @@ export function resolveNodeId(configured: string, dataDir: string | null, random
   const kept = configured === '' ? readKept(file) : undefined;
   if (kept !== undefined) return kept;
   const nodeId = configured || (ofHost ?? randomUuid(random));
+  // An agent with a configured ID must start on a full disk too.
+  if (existsSync(file) && readFileSync(file, 'utf8') === nodeId) return nodeId;
   mkdirSync(dataDir, { recursive: true, mode: 0o755 });
   writeFileAtomic(file, nodeId, 0o600);
   return nodeId;

@@ -24,6 +24,16 @@ const alive = (name: string, address = `${name}:8301`): MemberChange => ({ type:
 const namesIn = ({ known }: MemberSnapshot): string[] => [...known.members.keys()];
 
 describe('the members that an agent knew', () => {
+  it('are written when the disk works again, without a further change', async () => {
+    const { snapshot, clock } = open();
+    writeFileSync(join(folder, 'serf'), 'a file in the place of the folder');
+    snapshot.note(alive('a'));
+    await clock.advance(500);
+    rmSync(join(folder, 'serf'));
+    await clock.advance(30_000);
+    expect(namesIn(open().snapshot)).toEqual(['a']);
+  });
+
   it('are known at the next start, without those that left or failed', async () => {
     const { snapshot, clock } = open();
     for (const name of ['a', 'b', 'c', 'd']) snapshot.note(alive(name));

@@ -8,6 +8,7 @@ import type { Clock, Logger, Timer } from '@lictor/protocol';
 
 /** Changes are collected for this long and written together, as in Serf's snapshot. */
 const FLUSH_MS = 500;
+const RETRY_MS = 30_000;
 /** Of a larger file only this many bytes at the end are read. Compaction keeps the agent's own files smaller. */
 const MAX_READ_BYTES = 4 * 1024 * 1024;
 /** The file is compacted when its lines exceed twice the number of members by this many. */
@@ -58,7 +59,7 @@ export class MemberSnapshot {
   flush(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    if (this.#pending.length === 0) return;
+    if (this.#pending.length === 0 && this.#lines < Infinity) return;
     const changes = this.#pending.splice(0);
     this.#lines += changes.length;
     const isLong = this.#lines > 2 * this.#known.members.size + SPARE_LINES;
@@ -67,8 +68,8 @@ export class MemberSnapshot {
 
   /** Writes the pending changes, and ignores later ones. */
   close(): void {
-    this.flush();
     this.#isClosed = true;
+    this.flush();
   }
 
   #guarded(write: () => void): void {
@@ -76,6 +77,9 @@ export class MemberSnapshot {
       write();
     } catch (error) {
       this.#deps.logger.warn('the known members could not be written', { file: this.#path, error });
+      // The file lacks changes and may end in half a line, so the next attempt replaces it.
+      this.#lines = Infinity;
+      if (!this.#isClosed) this.#timer ??= this.#deps.clock.setTimer(RETRY_MS, () => this.flush());
     }
   }
 

@@ -42,6 +42,7 @@ export class RotatingLogFile implements LogWriter {
   readonly #queue: LineQueue;
   #current: CurrentFile | undefined;
   #failedAtMs = Number.NEGATIVE_INFINITY;
+  #mayEndInsideLine = false;
   #lastArchiveMs = 0;
   #hasRotationFailed = false;
 
@@ -74,6 +75,7 @@ export class RotatingLogFile implements LogWriter {
       for (let position = 0; position < lines.length; ) position = await this.#writeSome(lines, position);
     } catch (error) {
       this.#failedAtMs = clock.monotonic();
+      this.#mayEndInsideLine = true;
       const failed = this.#current;
       this.#current = undefined;
       await failed?.handle.close().catch(() => undefined);
@@ -94,7 +96,9 @@ export class RotatingLogFile implements LogWriter {
       text += line;
       file.sizeBytes += Buffer.byteLength(line);
     } while (end < lines.length && file.sizeBytes < limitBytes);
-    await file.handle.appendFile(text);
+    // A full disk takes a part of a line, which would also spoil the first line after it.
+    await file.handle.appendFile(this.#mayEndInsideLine && !(await endsWithLine(this.#names.current)) ? `\n${text}` : text);
+    this.#mayEndInsideLine = false;
     return end;
   }
 
@@ -144,5 +148,15 @@ export class RotatingLogFile implements LogWriter {
     const archives = await this.#names.listArchives();
     const surplus = archives.slice(0, Math.max(0, archives.length - Math.max(0, maxFiles)));
     await Promise.all(surplus.map((path) => rm(path, { force: true })));
+  }
+}
+
+async function endsWithLine(path: string): Promise<boolean> {
+  const handle = await open(path, 'r');
+  try {
+    const { size } = await handle.stat();
+    return size === 0 || (await handle.read(Buffer.alloc(1), 0, 1, size - 1)).buffer.toString() === '\n';
+  } finally {
+    await handle.close();
   }
 }
