@@ -104,6 +104,21 @@ describe('lictor doctor', { timeout: 240_000 }, () => {
     await doctor.finds('disks', /^critical client-2: Only 0 of 2000000 inodes/, short);
   });
 
+  it('finds a slow disk', async () => {
+    const [server = expect.unreachable()] = cluster.servers;
+    const writeSome = async (): Promise<void> => {
+      for (let count = 0; count < 20; count++) await server.client.kv.put('slow', String(count));
+    };
+    onTestFinished(() => {
+      machineOf(server).syncMs = 0;
+      return writeSome();
+    });
+    machineOf(server).syncMs = 60;
+    const isFound = (checks: Checks): boolean =>
+      checks.findings('disks').some((each) => each.startsWith('warning server-1: Its disk is slow'));
+    await expect.poll(() => writeSome().then(async () => isFound((await doctor.until(() => true)).checks)), { timeout: 30_000 }).toBe(true);
+  });
+
   it('finds an agent that cannot sync', async () => {
     await far.client.agent.registerService({ Name: 'retired' });
     await far.client.agent.setToken('agent', await tokenWith(''));

@@ -2,11 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Clock } from '../../packages/base/src/index.ts';
+import { type Clock, sleep } from '../../packages/base/src/index.ts';
 import { freePorts, SteadyClock } from '../../packages/base/src/testing/index.ts';
 import { run } from '../../packages/cli/src/testing/run.ts';
 import type { DoctorCheck, DoctorReport } from '../../packages/protocol/src/index.ts';
 import type { DiskUsage } from '../../packages/protocol/src/internal.ts';
+import type { RaftStorage } from '../../packages/server/src/index.ts';
 import { until } from '../../packages/test-kit/src/index.ts';
 import { aclConfig, agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
 import { relayCount } from '../../packages/testing/src/cluster/faults/index.ts';
@@ -19,11 +20,19 @@ export const ROOMY: DiskUsage = { freeBytes: 50 * 2 ** 30, totalBytes: 100 * 2 *
 export class Machine implements Clock {
   aheadMs = 0;
   disk: DiskUsage = ROOMY;
+  /** The time that each write of the Raft log takes in addition. */
+  syncMs = 0;
   readonly #base = new SteadyClock();
   readonly now = (): number => this.#base.now() + this.aheadMs;
   readonly monotonic = (): number => this.#base.monotonic();
   readonly setTimer: Clock['setTimer'] = (delayMs, callback) => this.#base.setTimer(delayMs, callback);
   readonly adapters = { clock: this, measureDisk: async (): Promise<DiskUsage> => this.disk };
+
+  slowed(storage: RaftStorage): RaftStorage {
+    const write = storage.log.write.bind(storage.log);
+    storage.log.write = (batch) => (this.syncMs === 0 ? write(batch) : sleep(this, this.syncMs).then(() => write(batch)));
+    return storage;
+  }
 }
 
 /** Starts three servers and two clients with ACLs and links that can be cut, each on a `Machine` of its own. */
@@ -46,7 +55,7 @@ export async function startPatient(hclOf: (name: string, folder: string) => stri
       hclOf(name, folder),
     ];
     const own = new Machine();
-    const machine = { ...faults.machineOf(name), ...own.adapters };
+    const machine = { ...faults.machineOf(name), ...own.adapters, wrapStorage: (storage: RaftStorage) => own.slowed(storage) };
     const agent = new TestAgent(name, { hcl, token, machine, timing: CALM_TIMING, onLog: undefined });
     machines.set(agent, own);
     return agent;
