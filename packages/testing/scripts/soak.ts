@@ -1,4 +1,4 @@
-// Finds leaks under load: `npm run soak -- [--minutes 180]`. The exit status is 1 when something leaks or when the mesh lost calls.
+// Finds leaks under load: `npm run soak -- [--minutes 180] [--steady]`. The exit status is 1 when something leaks or when the mesh lost calls.
 import { parseArgs } from 'node:util';
 import { loadavg } from 'node:os';
 import { runSoak } from '../src/soak/run-soak.ts';
@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000;
 /** The highest acceptable share of lost calls through sidecars. They depend neither on a leader nor on the client that restarts. */
 const MAX_LOST_PART = 0.001;
 
-const { values } = parseArgs({ options: { minutes: { type: 'string', default: '180' } } });
+const { values } = parseArgs({ options: { minutes: { type: 'string', default: '180' }, steady: { type: 'boolean', default: false } } });
 const minutes = Number(values.minutes);
 const startedMs = performance.now();
 
@@ -35,6 +35,8 @@ const { verdicts, loads } = await runSoak({
   restartClientEveryMs: MINUTE_MS,
   killLeaderEveryMs: Math.min(20, Math.max(2.5, minutes / 4)) * MINUTE_MS,
   warmUpMs: Math.min(10, Math.max(1.5, minutes / 6)) * MINUTE_MS,
+  // Without restarts each process lives to the end, and only the second half of its life is judged.
+  ...(values.steady && { restartClientEveryMs: Infinity, killLeaderEveryMs: Infinity, warmUpMs: (minutes / 2) * MINUTE_MS }),
   onEvent: (text) => print(`${((performance.now() - startedMs) / MINUTE_MS).toFixed(1)} min: ${text}`),
 });
 

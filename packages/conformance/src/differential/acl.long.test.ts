@@ -1,4 +1,5 @@
 import { seededRandom } from '@lictor/protocol/testing';
+import { volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { populate, tryPolicies } from './acl-trial.ts';
 import { findConsul, startPair } from './agents.ts';
@@ -6,7 +7,7 @@ import { generatePolicy } from './generate/acl.ts';
 import { Chooser } from './generate/chooser.ts';
 
 const SEED = Number(process.env['LICTOR_SEED'] ?? 1);
-const TOKENS = 40 * Number(process.env['LICTOR_ROUNDS'] ?? 1);
+const TOKENS = volume(6, 40) * Number(process.env['LICTOR_ROUNDS'] ?? 1);
 const SETTINGS = ['deny', 'allow'].flatMap((policy) =>
   [false, true].map((lists) => `default_policy = "${policy}" enable_key_list_policy = ${lists}`),
 );

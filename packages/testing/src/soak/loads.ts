@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { messageOf } from '@lictor/base';
+import { Secret } from '@lictor/protocol';
 import type { LictorClient } from '@lictor/sdk';
 
 /** The number of a load's operations so far. */
@@ -16,6 +17,7 @@ const KEY_BYTES = 256;
 const CHURNING = 20;
 /** Servers keep a tombstone of 0.7 KiB for 15 minutes after each removal. The pause keeps these from looking like a leak. */
 const CHURN_PAUSE_MS = 1000;
+export const MANAGEMENT_TOKEN = new Secret('5ec2e700-0000-4000-8000-000000000001');
 const WATCHERS = 40;
 const WAIT_MS = 20_000;
 const ANSWER_MS = 5_000;
@@ -42,6 +44,7 @@ export class Loads {
       await client.agent.registerService({ Name, Port: 9, Tags: [`turn-${turn}`], Check: { TTL: '60s' } });
       if (turn >= CHURNING / 2) await client.agent.deregisterService(`churn-${(turn + CHURNING / 2) % CHURNING}`);
     });
+    this.#repeat('deployments', CHURN_PAUSE_MS, (turn) => deploy(client, `release-${turn}`));
     this.#repeat('leaves and roots', 500, async () => {
       await client.agent.connectLeaf('web');
       await client.agent.connectRoots();
@@ -89,6 +92,24 @@ export class Loads {
       }
     };
     this.#running.push(run());
+  }
+}
+
+/** Gives a service with a new name its token, entries and certificate, and removes it again, as a short job or a preview does. */
+async function deploy(client: LictorClient, Name: string): Promise<void> {
+  const manager = { token: MANAGEMENT_TOKEN };
+  const { AccessorID, SecretID } = await client.acl.tokens.create({ ServiceIdentities: [{ ServiceName: Name }] }, manager);
+  const own = { token: new Secret(SecretID) };
+  try {
+    await client.config.write({ Kind: 'service-defaults', Name, Protocol: 'http' }, manager);
+    await client.config.write({ Kind: 'service-intentions', Name, Sources: [{ Name: 'web', Action: 'allow' }] }, manager);
+    await client.agent.registerService({ Name, Port: 9, Connect: { Native: true } }, own);
+    await client.agent.connectLeaf(Name, own);
+    await client.health.service(Name, { ...own, cached: true });
+    await client.agent.deregisterService(Name, own);
+  } finally {
+    for (const kind of ['service-intentions', 'service-defaults']) await client.config.delete(kind, Name, manager);
+    await client.acl.tokens.delete(AccessorID, manager);
   }
 }
 

@@ -19,6 +19,7 @@ describe('a soak', () => {
         'reads of keys',
         'sessions and locks',
         'registrations',
+        'deployments',
         'leaves and roots',
         'blocking queries',
       ].map((name) => [name, true]),

@@ -6,7 +6,7 @@ import { freePorts } from '@lictor/protocol/testing';
 import { type AgentProcess, LICTOR } from '../processes/agent-process.ts';
 import { leaderOf, planProcesses } from '../processes/server-processes.ts';
 import { Program, until } from '@lictor/test-kit';
-import { type LoadCount, Loads, startEcho } from './loads.ts';
+import { type LoadCount, Loads, MANAGEMENT_TOKEN, startEcho } from './loads.ts';
 import { probeEnvironment, Recorder } from './recorder.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -28,6 +28,7 @@ const READY_MS = 60_000;
 const DOWN_MS = 5_000;
 /** With a short Raft log, memory that still grows after some minutes is a leak. */
 const SHORT_LOGS = 'raft_snapshot_threshold = 2048 raft_trailing_logs = 1024 raft_snapshot_interval = "5s"';
+const ACLS = `acl { enabled = true default_policy = "allow" tokens { initial_management = "${MANAGEMENT_TOKEN.reveal()}" } }`;
 
 /** Runs three servers, two client agents and two sidecars under load, restarts a client agent, kills leaders, and samples all processes. */
 export async function runSoak(options: SoakOptions): Promise<SoakResult> {
@@ -57,7 +58,7 @@ class Soak {
 
   async run(): Promise<SoakResult> {
     const environment = probeEnvironment(this.#folder);
-    const planned = await planProcesses({ folder: this.#folder, servers: 3, clients: 2, hcl: SHORT_LOGS, environment });
+    const planned = await planProcesses({ folder: this.#folder, servers: 3, clients: 2, hcl: `${SHORT_LOGS} ${ACLS}`, environment });
     this.#servers = planned.servers;
     this.#clients = planned.clients;
     for (const agent of [...this.#servers, ...this.#clients]) agent.start();
