@@ -151,6 +151,18 @@ describe('the agent cache', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
+  it('drops an entry whose token was refused within two minutes', async () => {
+    const blocked = Promise.withResolvers<never>();
+    const { cache, clock } = setUp({
+      'Catalog.ListNodes': (_request, { query }) => (query?.minIndex === undefined ? readReply([]) : blocked.promise),
+    });
+    await cache.get('Catalog.ListNodes', {}, options);
+    blocked.reject(new LictorError('permission-denied', 'ACL not found'));
+    expect(cache.entryCount).toBe(1);
+    await clock.advance(120_000);
+    expect(cache.entryCount).toBe(0);
+  });
+
   it('reports the error of a first fetch to its callers and does not cache it', async () => {
     let fails = true;
     const { cache } = setUp({

@@ -284,7 +284,9 @@ export class Cache implements AgentCache {
       this.#sweep = undefined;
       const nowMs = this.#deps.clock.monotonic();
       for (const slot of this.#slots.values()) {
-        if (!slot.listeners.isEmpty || nowMs - slot.lastUsedMs < IDLE_TTL_MS) continue;
+        // An entry whose token was refused has no value to keep, and most such tokens were deleted with their service.
+        const ttlMs = slot.machine.state.kind === 'denied' ? SWEEP_INTERVAL_MS : IDLE_TTL_MS;
+        if (!slot.listeners.isEmpty || nowMs - slot.lastUsedMs < ttlMs) continue;
         this.#deps.metrics.incrCounter('cache.evict_expired', 1);
         this.#drop(slot);
       }

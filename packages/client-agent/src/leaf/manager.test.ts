@@ -251,4 +251,17 @@ describe('leaves', () => {
     await clock.advance(73 * HOUR_MS);
     expect(cache.entryCount).toBe(0);
   });
+
+  it('is dropped after ten minutes when its service has left the agent', async () => {
+    const registered = ['web'];
+    const { clock, cache, get } = setUp(1_000 * HOUR_MS, registered);
+    await get();
+    await clock.advance(HOUR_MS);
+    await get();
+    registered.pop();
+    await clock.advance(590_000);
+    expect(cache.entryCount).toBe(2);
+    await clock.advance(20_000);
+    expect(cache.entryCount).toBe(1);
+  });
 });

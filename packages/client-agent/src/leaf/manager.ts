@@ -24,6 +24,8 @@ const TICK_MS = 5_000;
 const DEFAULT_WAIT_MS = 300_000;
 /** The most leaves; each needs a few kilobytes for its key and certificate. */
 const MAX_LEAVES = 10_000;
+/** How long the leaf of a service that has left this agent is kept, in case that service only restarts. */
+const DEREGISTERED_TTL_MS = 600_000;
 
 export interface LeafDeps {
   readonly server: ServerRpc;
@@ -209,7 +211,8 @@ export class LeafManager implements LeafSource {
     const { clock, metrics, registeredName } = this.#deps;
     for (const known of this.#leaves.values()) {
       const { isEmpty, isWatched } = known.listeners;
-      if (isEmpty && clock.monotonic() - known.lastUsedMs >= IDLE_TTL_MS) {
+      const isDeregistered = known.isRegistered && registeredName(known.request.service) === undefined;
+      if (isEmpty && clock.monotonic() - known.lastUsedMs >= (isDeregistered ? DEREGISTERED_TTL_MS : IDLE_TTL_MS)) {
         metrics.incrCounter('cache.evict_expired', 1);
         this.#drop(known);
         continue;
