@@ -100,7 +100,7 @@ async function openLevel(folder: string): Promise<Level<Buffer, Uint8Array>> {
 const DAMAGED = 'DAMAGED';
 const DROPPED = /dropping \d+ bytes|Corruption/;
 /** LevelDB skips a whole file that it cannot open, for example without a free descriptor. If the opening succeeds anyway, it deletes that file. */
-const DROPPED_OR_SKIPPED = new RegExp(`${DROPPED.source}|Ignoring error`);
+const DROPPED_OR_SKIPPED = /dropping \d+ bytes|Corruption|Ignoring error/;
 
 /**
  * Looks for damage in LevelDB's own log. LevelDB skips records that it cannot read and only logs this once. A lost vote or entry must not
