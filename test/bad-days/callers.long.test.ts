@@ -9,7 +9,7 @@ import { underLoad } from './support/recorded-load.ts';
 const LIMIT = 200;
 
 describe.skipIf(missingPrograms('prlimit').length > 0)('callers that open more connections than a server has descriptors', () => {
-  it.each(['http', 'dns', 'grpc'] as const)('leave it enough for its log and its snapshots, at the port %s', async (name) => {
+  it.each(['http', 'dns', 'grpc', 'server'] as const)('leave it enough for its log and its snapshots, at the port %s', async (name) => {
     const cluster = await TestCluster.create({ servers: 1, args: ['-hcl=raft_snapshot_threshold = 10 raft_snapshot_interval = "1s"'] });
     onTestFinished(() => cluster.stop());
     const server = await (await cluster.start()).agreed();
@@ -28,7 +28,7 @@ describe.skipIf(missingPrograms('prlimit').length > 0)('callers that open more c
         await once(socket, 'connect');
       }
       await expect.poll(() => sockets.filter(({ destroyed }) => destroyed).length).toBeGreaterThan(LIMIT);
-      expect(readProcessStats(pid).handles).toBeLessThan(LIMIT - 10);
+      expect(readProcessStats(pid).handles).toBeLessThan(LIMIT - 5);
       const during = snapshots();
       await expect.poll(snapshots).toBeGreaterThan(during + 1);
       for (const socket of sockets) socket.destroy();

@@ -5,7 +5,8 @@ export function oneAtATime(): InTurn {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const result = last.then(task);
-    last = result.catch(() => undefined);
+    // The result is not kept, because it may be large.
+    last = Promise.allSettled([result]).then(() => undefined);
     return result;
   };
 }

@@ -1,4 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import { takesReservedDescriptor } from '@lictor/base/system';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
 import { listenTarget } from '@lictor/base/system';
@@ -83,7 +84,8 @@ export class ConnectionMux {
     const client = socket.remoteAddress;
     const count = (client === undefined ? undefined : this.#perClient.get(client)) ?? 0;
     const { maxConnectionsPerClient, handshakeTimeoutMs } = this.#options;
-    if (client === undefined || (maxConnectionsPerClient > 0 && count >= maxConnectionsPerClient)) {
+    // Raft comes to this port too, so it may take half of the descriptors that callers of other ports leave.
+    if (client === undefined || takesReservedDescriptor(socket, 0.5) || (maxConnectionsPerClient > 0 && count >= maxConnectionsPerClient)) {
       this.#deps.metrics.incrCounter('rpc.peer.overloaded');
       socket.destroy();
       return;

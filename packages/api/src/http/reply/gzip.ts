@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { constants, gzip, gzipSync } from 'node:zlib';
+import { oneAtATime } from '@lictor/base';
 
 /** About one TCP segment: compressing shorter bodies saves nothing. */
 export const GZIP_MIN_BYTES = 1_400;
@@ -24,7 +25,7 @@ export function acceptsGzip(header: string | undefined): boolean {
   return wildcard;
 }
 
-let lastLong: Promise<unknown> = Promise.resolve();
+const inTurn = oneAtATime();
 const compressed = new WeakMap<Buffer, Promise<Buffer> | Buffer>();
 
 /** Compresses a body. A body that several answers share is compressed once, by its identity. */
@@ -42,7 +43,5 @@ function compress(bytes: Buffer): Promise<Buffer> | Buffer {
   const options = { level: constants.Z_BEST_SPEED };
   if (bytes.length <= GZIP_SYNC_MAX_BYTES) return gzipSync(bytes, options);
   if (bytes.length <= GZIP_PARALLEL_MAX_BYTES) return promisify(gzip)(bytes, options);
-  const result = lastLong.then(() => promisify(gzip)(bytes, { ...options, chunkSize: GZIP_PARALLEL_MAX_BYTES }));
-  lastLong = result.then(() => undefined).catch(() => undefined);
-  return result;
+  return inTurn(() => promisify(gzip)(bytes, { ...options, chunkSize: GZIP_PARALLEL_MAX_BYTES }));
 }
