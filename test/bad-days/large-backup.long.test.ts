@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { IS_DEEP } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
@@ -9,14 +10,13 @@ import { KEY_WRITES, SteadyLoad } from '../cluster/support/steady-load.ts';
 import { LICTOR, TestProcess, until } from '../support/process.ts';
 
 const MIB = 1024 ** 2;
-const IS_DEEP = process.env['LICTOR_DEEP'] === '1';
 /** The small state is just above the size up to which servers keep one in memory. */
 const STATE_BYTES = IS_DEEP ? 2048 * MIB : 36 * MIB;
 const VALUE_BYTES = 500_000;
 const KEYS = Math.ceil(STATE_BYTES / VALUE_BYTES);
 const TIMEOUT_MS = IS_DEEP ? 30 * 60_000 : 120_000;
-/** What a process may use besides the state. Most of it is garbage that V8 has not collected yet. */
-const ALLOWANCE_BYTES = 512 * MIB;
+/** What a process may use besides the state. It covers entries of the log that wait for Raft's next snapshot, and garbage. */
+const ALLOWANCE_BYTES = 768 * MIB;
 /** It is longer than gzip's window, so that the archive is as large as the state. */
 const NOISE = randomBytes(VALUE_BYTES);
 

@@ -8,6 +8,7 @@ import { secureContextOptions } from '@lictor/pki/tls';
 import { listenOn } from '../listen/listen.ts';
 import type { HttpsIdentity } from '../contracts/index.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
+import { isLongUploadTimeout } from './request/long-upload.ts';
 
 /** The address that a server is bound to. A configured port of 0 is replaced by the real one. */
 export interface BoundAddress {
@@ -123,6 +124,7 @@ function configure<S extends HttpServer>(server: S): S {
   Object.assign(server, { httpAllowHalfOpen: true });
   server.maxRequestsPerSocket = 0;
   server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
+    if (isLongUploadTimeout(error, socket)) return;
     if (!socket.writable || error.code === 'ECONNRESET') {
       socket.destroy();
       return;

@@ -1,11 +1,11 @@
 import { finished } from 'node:stream/promises';
-import { messageOf, type Parts, partsOf } from '@lictor/base';
+import { messageOf, partsOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { ApiDeps } from '../deps.ts';
-import type { RequestMessage } from '../exchange.ts';
 import { EMPTY_REPLY, GZIP_TYPE, metaHeaders, type Reply, streamReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
+import { readLongUpload } from '../request/long-upload.ts';
 import { parseReadParameters, toCallOptions } from '../request/read-options.ts';
 import { write, writeOptions } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
@@ -52,7 +52,7 @@ async function restore(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   try {
     const upload = await deps.server.call('Snapshot.Upload', {}, { ...writeOptions(request), signal: ended.signal }).catch(unlessUnknown);
     if (upload === undefined) return await restoreWhole(request, deps);
-    for await (const { bytes } of partsOf(bodyOf(request.message), PART_BYTES)) if (bytes.length > 0) await upload.value(bytes);
+    for await (const { bytes } of partsOf(readLongUpload(request.message), PART_BYTES)) if (bytes.length > 0) await upload.value(bytes);
     request.appliedIndex = await upload.value(NOTHING);
     return EMPTY_REPLY;
   } catch (error) {
@@ -70,14 +70,6 @@ async function restoreWhole(request: ApiRequest, deps: ApiDeps): Promise<Reply> 
   const tooLarge = (): string => `Snapshot too large, max size: ${WHOLE_MAX_BYTES} bytes. Servers of a newer version take any size.`;
   await write('Snapshot.Restore', { archive: await readBody(request.message, WHOLE_MAX_BYTES, tooLarge) }, request, deps);
   return EMPTY_REPLY;
-}
-
-async function* bodyOf(message: RequestMessage): AsyncGenerator<Uint8Array> {
-  try {
-    yield* 'body' in message ? [message.body] : (message.iterator({ destroyOnReturn: false }) as Parts);
-  } catch (cause) {
-    throw new LictorError('cancelled', 'request body was cut off', { cause });
-  }
 }
 
 function unlessUnknown(thrown: unknown): undefined {
