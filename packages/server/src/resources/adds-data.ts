@@ -8,7 +8,7 @@ import { CONFIG_ENTRY_BATCH } from '../fsm/commands/config-entry-batch.ts';
 import { INTENTION_APPLY } from '../fsm/commands/intention.ts';
 import { KV_APPLY, type KvApplyBody } from '../fsm/commands/kv.ts';
 import { PREPARED_QUERY_SET } from '../fsm/commands/prepared-query.ts';
-import { RESTORE_BEGIN } from '../fsm/commands/restore.ts';
+import { RESTORE_BEGIN, RESTORE_CHUNK } from '../fsm/commands/restore.ts';
 import { SESSION_CREATE } from '../fsm/commands/session.ts';
 import { TXN_APPLY, type TxnApplyBody } from '../fsm/commands/txn.ts';
 import type { IntentionEdit } from '../fsm/config-entries/intentions.ts';
@@ -29,6 +29,7 @@ const ALWAYS: ReadonlySet<string> = new Set([
   CONFIG_ENTRY_BATCH,
   PREPARED_QUERY_SET,
   RESTORE_BEGIN,
+  RESTORE_CHUNK,
   SESSION_CREATE,
 ]);
 
