@@ -8,6 +8,7 @@ import { createLoopback } from '../cluster/support/loopback.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad } from '../cluster/support/steady-load.ts';
 import { LICTOR, TestProcess, until } from '../support/process.ts';
+import { underLoad } from './support/recorded-load.ts';
 
 const MIB = 1024 ** 2;
 /** The small state is just above the size up to which servers keep one in memory. */
@@ -103,10 +104,10 @@ describe(`a state of ${STATE_BYTES / MIB} MiB`, { timeout: TIMEOUT_MS }, () => {
 
   it('is saved through a follower while writes go on', async () => {
     const follower = first(await target.followers());
-    const load = new SteadyLoad(follower, { writes: KEY_WRITES });
-    const growth = await growthDuring('save at a follower', () => lictor(follower, 'snapshot', 'save', file));
-    expect((await load.stop()).failures).toEqual([]);
-    expect(Math.max(...growth.values())).toBeLessThan(ALLOWANCE_BYTES);
+    await underLoad(target.servers, async () => {
+      const growth = await growthDuring('save at a follower', () => lictor(follower, 'snapshot', 'save', file));
+      expect(Math.max(...growth.values())).toBeLessThan(ALLOWANCE_BYTES);
+    });
     expect(statSync(file).size).toBeGreaterThan(STATE_BYTES);
   });
 });
