@@ -96,6 +96,12 @@ export class ServerDiscovery implements ServerDirectory {
     this.#stopReason = reason;
   }
 
+  /** @deprecated Use `stop` and `refuseHeartbeats`. */
+  stopHeartbeats(reason: string): void {
+    this.stop();
+    this.refuseHeartbeats(reason);
+  }
+
   /** Exchanges heartbeats with every server at once; resolves when all have answered or failed to. */
   async exchangeHeartbeats(): Promise<void> {
     if (this.#stopReason !== undefined) return;
