@@ -9,11 +9,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readArchivedDeclarations, readBuiltDeclarations } from './declarations.ts';
-import { entriesOf, type Release, SurfaceList } from './lists.ts';
+import { entriesOf, RELEASES, type Release, SurfaceList } from './lists.ts';
 import { ROOT } from './sources.ts';
 import { findTypeBreaks, type NewVariant, withoutVariant } from './types.ts';
 
-const ARCHIVES: Readonly<Record<Release, string>> = { e472a30: 'first-release-types.tgz', '59c8247d': 'second-release-types.tgz' };
+const ARCHIVES: Readonly<Record<Release, string>> = {
+  e472a30: 'first-release-types.tgz',
+  '59c8247d': 'second-release-types.tgz',
+  ade42bd3: 'third-release-types.tgz',
+};
 /** The SHA-256 of the part of types.txt that lists released breaks. */
 const RELEASED_BREAKS_DIGEST = 'c0f560abb6809a3ab5ef323a78cfd61afa5f6de84cc45c7f8e33dea03f9abc0b';
 /**
@@ -27,12 +31,12 @@ const INCOMPARABLE = new Set([
 /** The releases declared this constant with its value as its type. */
 const VERSION = '@lictor/protocol LICTOR_VERSION';
 
-const [releasedBreaks = '', variantLines = ''] = readFileSync(join(import.meta.dirname, 'types.txt'), 'utf8').split(/\n# New variants.*/);
-const variants = entriesOf(variantLines).map(parseVariant);
+/** The new variants are in parts: one for those since 59c8247d, and one for those since each later release. */
+const [releasedBreaks = '', ...variantParts] = readFileSync(join(import.meta.dirname, 'types.txt'), 'utf8').split(/\n# New variants.*/);
 
 describe('the exported types', () => {
-  it('fit every program for 59c8247d, apart from the listed variants', async () => {
-    expect(await breaksSince('59c8247d')).toEqual([]);
+  it.each(RELEASES.slice(1))('fit every program for %s, apart from the listed variants', async (release) => {
+    expect(await breaksSince(release)).toEqual([]);
   });
 
   it('break no more programs for e472a30 than 59c8247d did', async () => {
@@ -50,6 +54,10 @@ describe('the exported types', () => {
 async function breaksSince(release: Release): Promise<string[]> {
   const names = new SurfaceList('exports').entriesAt(release).filter((name) => !INCOMPARABLE.has(name) && name !== VERSION);
   const released = readArchivedDeclarations(join(import.meta.dirname, ARCHIVES[release]));
+  const variants = variantParts
+    .slice(Math.max(0, RELEASES.indexOf(release) - 1))
+    .flatMap(entriesOf)
+    .map(parseVariant);
   const breaks = await findTypeBreaks(names, released, variants.reduce(withoutVariant, readBuiltDeclarations(ROOT)));
   return breaks.map(({ subject, reason }) => `${subject}: ${reason}`);
 }

@@ -2,6 +2,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { IssuedCert } from '../../packages/protocol/src/index.ts';
+import { sampleOf } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { readKey, writeKey } from '../cluster/support/operator.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
@@ -31,7 +32,8 @@ interface Difference {
   readonly refusal: string;
 }
 
-const DIFFERENCES: Readonly<Record<Release, Difference>> = {
+/** A release with today's feature level has no difference. */
+const DIFFERENCES: Readonly<Record<Release, Difference | undefined>> = {
   // From feature level 1 on, the two spellings that `writeEveryKind` uses for one intention are one.
   e472a30: {
     async hasNewFeature(server) {
@@ -50,7 +52,10 @@ const DIFFERENCES: Readonly<Record<Release, Difference>> = {
     },
     refusal: 'the log has feature level 4, which this version of Lictor does not know',
   },
+  ade42bd3: undefined,
 };
+/** The newest release and one of the older ones, or all in a deep run. */
+const UPGRADED = [...sampleOf(RELEASES.slice(0, -1), 1), ...RELEASES.slice(-1)];
 
 const read = (path: string): SteadyRequest => ({
   make: () => [path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }],
@@ -71,8 +76,8 @@ describe('the program of an earlier commit', () => {
   });
 });
 
-describe.each(RELEASES)('a cluster of release %s that is upgraded server by server', (release) => {
-  const { hasNewFeature, refusal } = DIFFERENCES[release];
+describe.each(UPGRADED)('a cluster of release %s that is upgraded server by server', (release) => {
+  const difference = DIFFERENCES[release];
   let sample: Sample;
   let old: string;
   let cluster: TestCluster;
@@ -179,21 +184,39 @@ describe.each(RELEASES)('a cluster of release %s that is upgraded server by serv
     }
   });
 
+  it('passes backups to and from the leader through a server of the other version, and through the client agent', async () => {
+    for (const [leader, follower] of [
+      [servers[1], servers[0]],
+      [servers[0], servers[1]],
+    ] as const) {
+      await lead(leader);
+      for (const agent of [follower, client]) {
+        const saved = `from ${leader.name} through ${agent.name}`;
+        await writeKey(leader, 'backup', saved);
+        const backup = await saveSnapshot(agent, 'leader');
+        await writeKey(leader, 'backup', 'changed');
+        await restoreSnapshot(agent, backup);
+        expect(await readKey(leader, 'backup', 'consistent')).toBe(saved);
+        await expectEqualStates(0);
+      }
+    }
+  });
+
   it('can go back to the earlier version as long as one server has it', async () => {
     await underLoad(() => restartAs(old, servers[1]));
     await underLoad(() => restartAs(LICTOR, servers[1]));
   });
 
-  it('raises its feature level by itself once the last server is upgraded, and not before', async () => {
+  it('upgrades its last server, and raises a lower feature level by itself then and not before', async () => {
     await underLoad(() => restartAs(LICTOR, servers[2]));
     // Only a leader of today's version could raise the level.
     await underLoad(() => lead(servers[1]));
-    expect(await hasNewFeature(servers[1])).toBe(false);
+    if (difference !== undefined) expect(await difference.hasNewFeature(servers[1])).toBe(false);
     await lead(servers[0]);
     await underLoad(() => restartAs(LICTOR, servers[0]));
     await until(async () => {
       await writeEveryKind(await cluster.agreed(), ++step, release);
-      return hasNewFeature(servers[1]);
+      return difference?.hasNewFeature(servers[1]) ?? true;
     }, 'the new feature is switched on');
     await expectEqualStates(0);
   });
@@ -213,13 +236,16 @@ describe.each(RELEASES)('a cluster of release %s that is upgraded server by serv
     await underLoad(() => Promise.resolve());
   });
 
-  it('is then refused by the earlier version, which restores its backup in an empty folder', async () => {
+  it(`is then ${difference === undefined ? 'still joined' : 'refused'} by the earlier version, which restores its backup in an empty folder`, async () => {
     const backup = await saveSnapshot(servers[0]);
     const keys = await servers[0].json('/v1/kv/?keys');
-    await servers[2].end('SIGTERM');
-    // The first release ends before it has started. Later ones start, and stop taking part when they read the log.
-    await servers[2].startAs(old).catch(() => undefined);
-    await expect.poll(() => servers[2].output).toContain(refusal);
+    if (difference === undefined) await underLoad(() => restartAs(old, servers[2]));
+    else {
+      await servers[2].end('SIGTERM');
+      // The first release ends before it has started. Later ones start, and stop taking part when they read the log.
+      await servers[2].startAs(old).catch(() => undefined);
+      await expect.poll(() => servers[2].output).toContain(difference.refusal);
+    }
     for (const server of cluster.servers) {
       await server.end('SIGTERM');
       server.forget();
@@ -234,7 +260,7 @@ describe.each(RELEASES)('a cluster of release %s that is upgraded server by serv
 });
 
 // It is in this file because two files would build the same release at the same time.
-describe('lictor doctor beside the last release', () => {
+describe('lictor doctor beside a release that has no doctor', () => {
   it('finds the older version, and says what it cannot check', { timeout: BUILD_MS }, async () => {
     await expectDoctorCopesWith(await earlierProgram('59c8247d'));
   });

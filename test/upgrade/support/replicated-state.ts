@@ -16,9 +16,9 @@ interface TableContent {
   readonly tombstones: Readonly<Record<string, number>>;
 }
 
-/** Saves a backup of the state of exactly this server, leader or not. */
-export async function saveSnapshot(server: ClusterServer): Promise<Uint8Array> {
-  const response = await server.fetch('/v1/snapshot?stale');
+/** Saves a backup of the state of exactly this server, leader or not, or of the leader's state through this agent. */
+export async function saveSnapshot(server: ClusterServer, state: 'own' | 'leader' = 'own'): Promise<Uint8Array> {
+  const response = await server.fetch(state === 'own' ? '/v1/snapshot?stale' : '/v1/snapshot');
   const body = new Uint8Array(await response.arrayBuffer());
   if (!response.ok) throw new Error(`${server.name} snapshot: ${response.status} ${Buffer.from(body).toString()}`);
   return body;
