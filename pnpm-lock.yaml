@@ -599,6 +599,15 @@ importers:
       '@lictor/base':
         specifier: workspace:*
         version: link:../base
+      '@lictor/client-agent':
+        specifier: workspace:*
+        version: link:../client-agent
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol

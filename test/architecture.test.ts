@@ -29,7 +29,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk', 'kubernetes'],
   conformance: ['test-kit', 'protocol', 'sdk'],
   bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy'],
-  sim: ['protocol', 'raft', 'server', 'test-kit'],
+  sim: ['protocol', 'pki', 'raft', 'server', 'config', 'client-agent', 'test-kit'],
   testing: ['test-kit', 'protocol', 'pki', 'sdk', 'proxy', 'agent'],
 };
 

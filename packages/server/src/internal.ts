@@ -35,6 +35,8 @@ export { encodeMsgpack as encodeStateValue } from './msgpack/codec.ts';
 export { readMsgpackText, skipMsgpack } from './msgpack/walk.ts';
 export { StateStore } from './state/store.ts';
 export { kvTable } from './state/tables/kv.ts';
+export { caRootsTable } from './state/tables/connect-ca.ts';
+export { servicesTable } from './state/tables/services.ts';
 export { sessionsTable } from './state/tables/sessions.ts';
 export { ALL_TABLES } from './state/tables/index.ts';
 export type { ServerCandidates } from './cluster/discovery.ts';

@@ -1,4 +1,5 @@
 import type { Caller } from './clients/caller.ts';
+import type { ClientAgent } from './clients/client-agent.ts';
 import { type Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import type { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
@@ -13,6 +14,7 @@ export interface ConvergencePhaseDeps {
   readonly caller: Caller;
   readonly observers: Observers;
   readonly refusedValues: ReadonlySet<string>;
+  readonly agents: readonly ClientAgent[];
 }
 
 /** The time that a server may need for its first start, a restart, or the next attempt to open its log. */
@@ -21,6 +23,8 @@ const LEADER_WITHIN_MS = 10 * ELECTION_TIMEOUT_MS;
 /** Twice the longest TTL, and time for another attempt. */
 const SESSIONS_END_WITHIN_MS = 40_000;
 const CONVERGED_WITHIN_MS = 60_000;
+/** The longest pause of a cache after errors, and the time over which agents spread the renewal of their leaves. */
+const AGENTS_WITHIN_MS = 150_000;
 
 /** The phase after the faults: a leader must exist, all calls must be answered, and all servers must reach the same state. */
 export class ConvergencePhase {
@@ -47,6 +51,8 @@ export class ConvergencePhase {
       () => this.#describe(),
     );
     await this.#callAllServers();
+    const findDifference = (): string => this.#deps.agents.flatMap((agent) => agent.findDifference() ?? []).join('; ');
+    await this.#until(() => findDifference() === '', AGENTS_WITHIN_MS, 'client agents agree with the servers', findDifference);
     await this.#until(() => !this.#hasExpiringSessions(), SESSIONS_END_WITHIN_MS, 'abandoned sessions end');
     await this.#until(
       () => this.#isConverged(),

@@ -33,12 +33,14 @@ export interface FaultPlan {
   readonly hasBitRot: boolean;
   readonly hasMembershipChanges: boolean;
   readonly hasRestores: boolean;
+  /** Whether ACLs, the CA and client agents run. They do not in a run with restores, which would replace their tokens and roots. */
+  readonly hasMesh: boolean;
 }
 
 export function drawFaultPlan(random: Random): FaultPlan {
   const pick = <T>(items: readonly [T, ...T[]]): T => items[Math.floor(random.float() * items.length)] ?? items[0];
   const chance = (rate: number): boolean => random.float() < rate;
-  return {
+  const plan = {
     faultsMs: pick([10_000, 15_000, 20_000]),
     servers: pick([3, 3, 3, 4, 5]),
     newcomers: pick([0, 0, 1]),
@@ -70,4 +72,5 @@ export function drawFaultPlan(random: Random): FaultPlan {
     hasMembershipChanges: chance(0.4),
     hasRestores: chance(0.15),
   };
+  return { ...plan, hasMesh: !plan.hasRestores && chance(0.4) };
 }

@@ -30,6 +30,7 @@ describe('whole servers under random faults', () => {
     expect(perSeed['reads']).toBeGreaterThan(30);
     expect(perSeed['blockingReads']).toBeGreaterThan(10);
     expect(perSeed['locks']).toBeGreaterThan(5);
+    for (const name of ['revokedTokens', 'leaves', 'registrations']) expect(totals[name], name).toBeGreaterThan(SEEDS / 10);
     expect(perSeed['elections']).toBeGreaterThan(1);
     expect(perSeed['crashes']).toBeGreaterThan(2);
     expect(totals['membershipChanges']).toBeGreaterThan(SEEDS / 10);

@@ -1,9 +1,13 @@
+import './time/crypto.ts';
 import { toError } from '@lictor/base';
 import type { Random } from '@lictor/protocol';
 import { seededRandom } from '@lictor/protocol/testing';
 import { Caller, type PendingCall } from './clients/caller.ts';
+import { CaClient } from './clients/ca-client.ts';
+import { ClientAgent } from './clients/client-agent.ts';
 import { KEYS, KvClient } from './clients/kv-client.ts';
 import { LockClient, registerClientNode } from './clients/lock-client.ts';
+import { TokenClient } from './clients/token-client.ts';
 import { Watcher } from './clients/watcher.ts';
 import { CALL_MS, type ClientWorld, type Counts } from './clients/world.ts';
 import { Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
@@ -76,6 +80,8 @@ export class Simulation {
   readonly #restores: Restores;
   readonly #caller: Caller;
   readonly #world: ClientWorld;
+  readonly #network: VirtualNetwork;
+  readonly #agents: ClientAgent[] = [];
 
   constructor({ seed, faultPlan, print }: SimulationOptions) {
     this.#seed = seed;
@@ -89,6 +95,7 @@ export class Simulation {
     this.#observers = new Observers(scheduler, report, (host) => this.#elected(host.nodeId));
     const seeds = Array.from({ length: this.#faultPlan.servers }, (_, position) => rpcAddressOf(position + 1));
     const network: VirtualNetwork = { scheduler, random, links: this.#links, observer: this.#observers.raft, seeds, hosts: new Map() };
+    this.#network = network;
     this.#cluster = new Cluster(
       this.#faultPlan,
       network,
@@ -141,6 +148,7 @@ export class Simulation {
         caller: this.#caller,
         observers: this.#observers,
         refusedValues: this.#world.refusedValues,
+        agents: this.#agents,
       }).run();
       return this.#result();
     } catch (thrown) {
@@ -182,6 +190,10 @@ export class Simulation {
     for (let count = 0; count < kvClients; count++) void new KvClient(this.#world).run();
     for (let count = 0; count < lockClients; count++) void new LockClient(this.#world).run();
     for (let count = 0; count < watchers; count++) void new Watcher(this.#world).run();
+    if (!this.#faultPlan.hasMesh) return;
+    const ca = new CaClient(this.#world);
+    this.#agents.push(...[1, 2].map((number) => new ClientAgent(number, this.#world, this.#network)));
+    for (const client of [new TokenClient(this.#world), ca, ...this.#agents]) void client.run();
   }
 
   /** Sends reads to a leader just before it is paused. It answers them when it continues, either before or after it reads its clock. */
@@ -203,7 +215,17 @@ export class Simulation {
       caller: this.#caller,
       reference: this.#observers.reference,
       answers: this.#observers.answers,
-      counts: { operations: 0, acknowledgedWrites: 0, reads: 0, blockingReads: 0, locks: 0, sessions: 0 },
+      counts: {
+        operations: 0,
+        acknowledgedWrites: 0,
+        reads: 0,
+        blockingReads: 0,
+        locks: 0,
+        sessions: 0,
+        revokedTokens: 0,
+        leaves: 0,
+        registrations: 0,
+      },
       servers: () => this.#cluster.up,
       report: (what) => this.#report(what),
       pausedSince: (process: ServerProcess, sinceMs) => this.#cluster.pausedSince(process, sinceMs),

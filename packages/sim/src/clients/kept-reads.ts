@@ -11,7 +11,7 @@ export class KeptReads {
   async call<M extends RpcMethod>(server: ServerRpc, method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
     const replies = this.#replies.get(server) ?? new Map<string, ReadReply<unknown>>();
     this.#replies.set(server, replies);
-    const key = JSON.stringify([method, request, options.query?.consistency, options.query?.maxStaleMs]);
+    const key = JSON.stringify([method, request, options.token?.reveal(), options.query?.consistency, options.query?.maxStaleMs]);
     const mayBeKept = (options.query?.minIndex ?? 0) === 0 && options.query?.appliedIndex === undefined;
     const kept = mayBeKept ? replies.get(key) : undefined;
     const isConsistent = options.query?.consistency === 'consistent';

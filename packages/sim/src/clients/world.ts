@@ -12,6 +12,9 @@ export interface Counts {
   blockingReads: number;
   locks: number;
   sessions: number;
+  revokedTokens: number;
+  leaves: number;
+  registrations: number;
 }
 
 /** The environment that all clients share. */

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import { createServerConfig, type ServerConfig } from '@lictor/server';
+import { type Random, Secret } from '@lictor/protocol';
+import { createServerConfig, DEFAULT_ACL_CONFIG, type ServerConfig } from '@lictor/server';
 import { rpcAddressOf, type VirtualNetwork } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import type { FaultPlan } from '../fault-plan.ts';
@@ -9,7 +9,8 @@ import { ServerProcess, type ProcessDeps } from './process.ts';
 
 export const ELECTION_TIMEOUT_MS = 1000;
 export const RAFT_TIMING = { heartbeatMs: 100, electionTimeoutMs: ELECTION_TIMEOUT_MS, leaseMs: 500 } as const;
-const HOLD_MS = 7000;
+export const HOLD_MS = 7000;
+export const MANAGEMENT_TOKEN = new Secret('management');
 
 export interface ClusterEvents {
   /** Called before the process starts. */
@@ -158,7 +159,7 @@ export class Cluster {
   }
 
   #configOf(machine: Machine): ServerConfig {
-    const { servers, snapshotEntries, snapshotIntervalMs, trailingEntries } = this.#faultPlan;
+    const { servers, snapshotEntries, snapshotIntervalMs, trailingEntries, hasMesh } = this.#faultPlan;
     return createServerConfig({
       nodeName: machine.name,
       nodeId: machine.nodeId,
@@ -173,7 +174,8 @@ export class Cluster {
       },
       raftTiming: RAFT_TIMING,
       rpcHoldMs: HOLD_MS,
-      connectEnabled: false,
+      connectEnabled: hasMesh,
+      acl: hasMesh ? { ...DEFAULT_ACL_CONFIG, initialManagementToken: MANAGEMENT_TOKEN } : null,
       sessionTtlMinMs: 500,
       tombstoneTtlMs: 3000,
       tombstoneGranularityMs: 500,

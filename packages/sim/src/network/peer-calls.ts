@@ -17,7 +17,7 @@ const DIAL_TIMEOUT_MS = 2000;
 type Outcome = { readonly value: Uint8Array } | { readonly error: Uint8Array };
 
 /**
- * Calls between servers, in production's encoding. A call that was sent but not answered fails with `outcome-unknown`, one that certainly
+ * Calls to servers, in production's encoding. A call that was sent but not answered fails with `outcome-unknown`, one that certainly
  * did not arrive with `unavailable`.
  */
 export function peerCalls(network: VirtualNetwork, host: Host): RemoteCalls {
@@ -37,6 +37,7 @@ async function call(network: VirtualNetwork, host: Host, address: string, body: 
     throw new LictorError('unavailable', `rpc error getting client: failed to dial ${address}`);
   }
   const outcome = await exchange(network, host, callee, body, signal);
+  host.answeredMs = scheduler.nowMs;
   if ('value' in outcome) return decodeValue(outcome.value);
   throw decodeError(outcome.error);
 }
@@ -79,7 +80,11 @@ function exchange(
     scheduler.at(links.delayMs(), undefined, () => {
       if (callee.owner.isDead) return;
       if (links.isCut(caller.slot, callee.slot)) return lose(KEEPALIVE_MS * random.float());
-      scheduler.at(0, callee.owner, () => void serve(callee, body, remote.signal).then(answer));
+      scheduler.at(
+        0,
+        callee.owner,
+        () => void serve(caller.isAgent === true ? callee.serveAgents : callee.serve, body, remote.signal).then(answer),
+      );
       return undefined;
     });
     const answer = (outcome: Outcome): void => {
@@ -93,11 +98,11 @@ function exchange(
   });
 }
 
-async function serve(callee: Host, body: Uint8Array, signal: AbortSignal): Promise<Outcome> {
+async function serve(handler: Host['serve'], body: Uint8Array, signal: AbortSignal): Promise<Outcome> {
   try {
     const { method, request, options } = decodeRequest(body);
-    if (callee.serve === undefined) throw new LictorError('unavailable', 'this server does not accept calls yet');
-    return { value: bytesOf(encodeValue(await callee.serve({ method, request, options: { ...options, signal } }))) };
+    if (handler === undefined) throw new LictorError('unavailable', 'this server does not accept calls yet');
+    return { value: bytesOf(encodeValue(await handler({ method, request, options: { ...options, signal } }))) };
   } catch (thrown) {
     return { error: encodeError(LictorError.from(thrown)) };
   }

@@ -37,8 +37,9 @@ export function serverNetwork(
     remote: peerCalls(network, host),
     toDatacenter: () => peerCalls(network, host),
     createTransport: (clusterId) => withLiveAddresses(raftTransport(network, host, clusterId), discovery, clusterId),
-    serve: ({ ofServers }) => {
+    serve: ({ ofServers, ofAgents }) => {
       host.serve = ofServers;
+      host.serveAgents = ofAgents;
     },
     listen: () => {
       network.hosts.set(config.rpcAddress, host);

@@ -12,6 +12,12 @@ export interface Host {
   readonly owner: Owner;
   isListening: boolean;
   serve: ServedCall | undefined;
+  /** Answers client agents, whose calls a server also forwards. */
+  serveAgents?: ServedCall;
+  /** Whether this is the host of a client agent. */
+  isAgent?: boolean;
+  /** When the last answer to one of its calls has arrived. */
+  answeredMs?: number;
   answerHeartbeat: ((heartbeat: ServerHeartbeat) => ServerHeartbeat) | undefined;
   raft: { readonly clusterId: string; readonly handler: TransportHandler } | undefined;
   /** Called when the process ends, so that calls to it fail. */

@@ -66,7 +66,9 @@ export class AnswerChecker {
     const isDown = ({ logFailedMs: failedMs = Infinity, endedMs }: ServerProcess): boolean =>
       Math.min(failedMs + WAKE_MS, endedMs) < fromMs;
     const sources = [...this.#commits].filter(([other]) => other !== process && !isDown(other));
-    if (sources.length === 0) this.#report(`failed log: ${process.machine.name} answers a stale read although no server has a working log`);
+    if (sources.length === 0 || (process.host.answeredMs ?? 0) < this.#nowMs() - WAKE_MS) {
+      this.#report(`failed log: ${process.machine.name} answers a stale read that no server with a working log has answered`);
+    }
     return Math.min(...sources.map(([, commits]) => commits.findLast(({ atMs }) => atMs < fromMs)?.index ?? 0));
   }
 

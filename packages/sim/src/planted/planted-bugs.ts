@@ -6,6 +6,48 @@ import type { PlantedBug } from '@lictor/test-kit';
  */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
+    name: 'stays up without its log after a disk fault',
+    file: 'server/src/consensus/log-recovery.ts',
+    find: 'if (signal.aborted) return;',
+    replace: 'if (fault !== undefined) return;',
+  },
+  {
+    name: 'answers stale reads and resolves tokens from its old state after its log has failed',
+    file: 'server/src/consensus/raft-consensus.ts',
+    find: 'this.#isOutdated = !this.#wasAlone;',
+    replace: '',
+  },
+  {
+    name: 'leaves queries blocked when its log fails',
+    file: 'server/src/rpc/dispatcher.ts',
+    find: 'this.#stateReads.interrupt(error);',
+    replace: '',
+  },
+  {
+    name: 'goes back to its last snapshot when it opens its log again',
+    file: 'server/src/consensus/raft-consensus.ts',
+    find: 'node.start(this.#started?.status().applied)',
+    replace: 'node.start()',
+  },
+  {
+    name: 'remembers a token after its deletion',
+    file: 'server/src/acl/resolver.ts',
+    find: 'this.#recent.clear();',
+    replace: '',
+  },
+  {
+    name: 'gives two leaves one serial number',
+    file: 'server/src/fsm/commands/connect-ca.ts',
+    find: 'Name: SERIAL_COUNTER, Value: last + 1,',
+    replace: 'Name: SERIAL_COUNTER, Value: last,',
+  },
+  {
+    name: 'has a client agent that repeats a write whose outcome is unknown',
+    file: 'client-agent/src/servers/server-router.ts',
+    find: 'mayRepeat(failure, METHODS[method].isRepeatable)',
+    replace: 'mayRepeat(failure, true)',
+  },
+  {
     name: 'answers default reads without checking its lease',
     file: 'server/src/consensus/raft-consensus.ts',
     find: 'return this.#leadership.isLeader && this.#node?.canAnswerReads() === true;',
