@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { Resolver } from 'node:dns/promises';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { TestCluster } from '../cluster/support/cluster.ts';
@@ -70,9 +71,17 @@ describe.runIf(CAN_MOUNT || process.env['CI'] === 'true')('three servers on smal
       await expect.poll(read).toBe('200 old');
       const index = (await full.fetch('/v1/kv/color?stale')).headers.get('X-Consul-Index');
       const blocked = answerOf(full, `/v1/kv/color?stale&raw&index=${index}`, { signal: AbortSignal.timeout(60_000) });
+      const dns = new Resolver();
+      dns.setServers([`127.0.0.1:${full.place.ports.dns}`]);
+      const moveTo = async (Address: string): Promise<void> => {
+        await leader.json('/v1/catalog/register', { method: 'PUT', body: JSON.stringify({ Node: 'db', Address }) });
+        await expect.poll(() => dns.resolve4('db.node.consul')).toEqual([Address]);
+      };
+      await moveTo('10.0.0.1');
 
       diskOf(full).fill();
       await expect.poll(() => answerOf(full, '/v1/status/leader'), PATIENT).toBe(`503 the server ${FULL}`);
+      await moveTo('10.0.0.2');
       expect(await put(full, 'color', 'new')).toBe('200 true');
       expect(await blocked).toBe('200 new');
       await expect.poll(read).toBe('200 new');
@@ -139,11 +148,24 @@ describe.runIf(CAN_MOUNT || process.env['CI'] === 'true')('three servers on smal
 
   it('go on without one whose log is damaged, which ends with the file and the remedy', async () => {
     const [leader, damaged, other] = await roles();
+    const folder = join(damaged.dataDir, 'raft/log');
+    const newestLog = (): string =>
+      join(
+        folder,
+        readdirSync(folder)
+          .sort()
+          .findLast((name) => name.endsWith('.log')) ?? '',
+      );
     await underLoad([leader, other], async () => {
-      await damaged.kill();
-      const folder = join(damaged.dataDir, 'raft/log');
-      const file = join(folder, readdirSync(folder).find((name) => name.endsWith('.log')) ?? '');
-      writeFileSync(file, readFileSync(file).fill(0xff, 20, 24));
+      // The newest file of the log must have several writes, or its damage would look like a write that was cut off.
+      await expect.poll(() => statSync(newestLog()).size).toBeGreaterThan(2000);
+      diskOf(damaged).fill();
+      await expect.poll(() => answerOf(damaged, '/v1/status/leader'), PATIENT).toMatch(/^503/);
+      const file = newestLog();
+      writeFileSync(file, readFileSync(file).fill(0xff, 20, 24), { flag: 'r+' });
+      diskOf(damaged).free();
+      expect(await damaged.exited()).toBe(1);
+      expect(damaged.output).toMatch(new RegExp(`cannot go on. Exiting.*${file} is damaged.*empty data directory`));
       await expect(damaged.start()).rejects.toThrow();
       expect(await damaged.exited()).toBe(1);
       expect(damaged.output).toMatch(new RegExp(`${file} is damaged.*empty data directory`));

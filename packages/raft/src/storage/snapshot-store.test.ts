@@ -228,6 +228,18 @@ describe('invalid snapshots', () => {
     expect((await store.receive(metaAt(30))).offset).toBe(0);
   });
 
+  it('whose sync has failed are downloaded again from the start', async () => {
+    const bytes = await bytesOf(await new FileSnapshotStore(new MemoryFiles(), new MemoryLogger()).save(metaAt(30), slices('one', 50)));
+    const files = new MemoryFiles();
+    const open = files.open.bind(files);
+    files.open = async (...given) => ({ ...(await open(...given)), sync: () => Promise.reject(new Error('EIO')) });
+    const store = new FileSnapshotStore(files, new MemoryLogger());
+    const receiver = await store.receive(metaAt(30));
+    await receiver.append(bytes);
+    await expect(receiver.finish()).rejects.toThrow('EIO');
+    expect((await store.receive(metaAt(30))).offset).toBe(0);
+  });
+
   it('that are incomplete, too large or of another index are refused', async () => {
     const bytes = await bytesOf(await new FileSnapshotStore(new MemoryFiles(), new MemoryLogger()).save(metaAt(30), slices('one', 50)));
     const store = new FileSnapshotStore(new MemoryFiles(), new MemoryLogger(), { maxBytes: 200 });

@@ -1,7 +1,12 @@
+import { silentMetrics } from '@lictor/protocol';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { parseRaftStats } from '../autopilot/probes.ts';
+import type { TrackedServer } from '../autopilot/types.ts';
 import { CATALOG_REGISTER } from '../fsm/commands/catalog.ts';
+import { SESSION_CREATE } from '../fsm/commands/session.ts';
 import { serfHealth } from '../leader/reconcile-rows.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
+import { ResourceMonitor } from './monitor.ts';
 
 const MIB = 2 ** 20;
 
@@ -54,6 +59,16 @@ describe('a server near its memory limit', () => {
     await kv('set', 'b');
     const logged = server.logger.lines.filter(({ message }) => message.startsWith('memory'));
     expect(logged.map(({ level }) => level)).toEqual(['warn', 'error', 'info']);
+  });
+
+  it('makes its leader refuse, which has enough itself', async () => {
+    await levelAt(90);
+    const follower = { name: 'follower', stats: parseRaftStats(server.consensus.stats()) } as TrackedServer;
+    const deps = { ...server, metrics: silentMetrics, consensus: () => expect.unreachable(), measureDisk: undefined, memory: undefined };
+    const leader = new ResourceMonitor('leader', { ...deps, others: () => [follower] });
+    expect(() => leader.admit({ type: SESSION_CREATE, version: 1, timeMs: 0, body: {} })).toThrow(
+      'server follower is near its memory limit',
+    );
   });
 
   it('takes deletions, smaller values, changes of health and new members', async () => {

@@ -20,9 +20,9 @@ export const command = defineApiCommand({
   usage: `
 Usage: {program} doctor [options]
 
-  Checks the agent's datacenter: quorum, gossip, clocks, disks, versions,
-  certificates, sync, sidecars, upstreams, entries and snapshots. Each finding
-  comes with its remedy. The command changes nothing.
+  Checks the agent's datacenter: quorum, gossip, clocks, disks, memory,
+  versions, certificates, sync, sidecars, upstreams, entries and snapshots.
+  Each finding comes with its remedy. The command changes nothing.
 
   The exit code is 2 for a finding of the severity in -fail-on or a higher one,
   else 3 if a check could not be completed, and else 0. It is 1 if the agent
