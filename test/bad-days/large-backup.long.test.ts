@@ -82,16 +82,17 @@ describe(`a state of ${STATE_BYTES / MIB} MiB`, { timeout: TIMEOUT_MS }, () => {
     const client = first(target.clients);
     await Promise.all([target.start(), client.start('-retry-interval=1s')]);
     await until(() => client.json<boolean>('/v1/kv/replaced', { method: 'PUT' }).catch(() => false), 'the client agent writes');
-    const load = new SteadyLoad(client, { writes: KEY_WRITES });
+    // Writes wait while the servers decode the new state, for a time that depends on the machine.
+    const load = new SteadyLoad({ fetch: (path, init) => client.fetch(path, { ...init, signal: null }) }, { writes: KEY_WRITES });
     const growth = await growthDuring('restore', async () => {
       await lictor(client, 'snapshot', 'restore', file);
       for (const server of target.servers) {
-        const isRestored = async (): Promise<boolean> => (await server.fetch('/v1/kv/replaced?stale')).status === 404;
+        const isRestored = async (): Promise<boolean> => (await server.fetch('/v1/kv/replaced?stale', { signal: null })).status === 404;
         await until(isRestored, `${server.name} has the state`, { timeoutMs: TIMEOUT_MS });
       }
     });
     const writesBefore = load.counts.writes;
-    await until(() => load.counts.writes > writesBefore + 1, 'a write follows the restore');
+    await until(() => load.counts.writes > writesBefore + 1, 'a write follows the restore', { timeoutMs: TIMEOUT_MS });
     expect((await load.stop()).failures).toEqual([]);
     await client.json(`/v1/kv/steady/${load.counts.writes - 1}`);
     for (const [name, bytes] of growth)
