@@ -49,7 +49,7 @@ export class Faults {
       [faultPlan.hasBitRot, 2, () => this.#bitRot(leader)],
       [true, 1, () => this.#jumpClock(leader.machine)],
       [true, 2, () => this.#transfer()],
-      [faultPlan.hasRestores, 2, () => cluster.leader !== undefined && this.#deps.restore(cluster.leader)],
+      [faultPlan.hasRestores, 8, () => cluster.leader !== undefined && this.#deps.restore(cluster.leader)],
     ];
     const possible = kinds.filter(([isPossible]) => isPossible);
     let dice = random.float() * possible.reduce((sum, [, weight]) => sum + weight, 0);
