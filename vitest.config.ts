@@ -85,8 +85,8 @@ export default defineConfig({
       },
     ],
     pool: 'forks',
-    // The long tests wait for half of their time, for elections, checks and other processes.
-    maxWorkers: suite === 'long' ? 4 : 2,
+    // Tests wait for elections, checks and other processes, the long ones for half of their time.
+    maxWorkers: suite === 'long' ? 4 : 3,
     sequence: { sequencer: SlowFirstSequencer },
     // These limits end a test that hangs. They say nothing about speed, so that a slow and busy machine keeps within them.
     testTimeout: suite === 'quick' ? 120_000 : 900_000,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ROOT } from './runtime.mjs';
 
-/** The ways in which a file names the command, the compiled packages or the built web UI. */
+/** The ways in which a file names the command or the built web UI. */
 const USES_BUILD = /bin\/lictor'|'bin', 'lictor'|\/dist\/|'dist\/|\/ui\/'|\bui: \{|ui_config/;
 const RELATIVE_IMPORT = /from '(\.\.?\/[^']+)'/g;
 
@@ -17,8 +17,11 @@ export default class TestReporter {
 
   onTestRunStart(specifications) {
     const seen = new Set();
-    if (!specifications.some(({ moduleId }) => moduleId.endsWith('.long.test.ts') || usesBuild(moduleId, seen))) return;
-    const { status } = spawnSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')], { stdio: 'inherit' });
+    const files = specifications.map(({ moduleId }) => moduleId);
+    // Only long tests use the compiled packages.
+    const script = files.some((file) => file.endsWith('.long.test.ts')) ? 'build.mjs' : 'bundle.mjs';
+    if (script === 'bundle.mjs' && !files.some((file) => usesBuild(file, seen))) return;
+    const { status } = spawnSync(process.execPath, [join(ROOT, 'scripts', script)], { stdio: 'inherit' });
     if (status !== 0 && !this.#isWatching) process.exit(1);
   }
 

@@ -46,6 +46,8 @@ function write(owner: string, { caPems, certPem, keyPem }: RpcTlsMaterial): Tls[
 
 describe('servers that verify each other', () => {
   it('elect a leader and forward calls, and refuse servers without a server certificate of their CA', async () => {
+    // Each heartbeat to or from an outsider is a failed handshake. At the usual rate these starve the one event loop of all seven servers.
+    cluster = new TestCluster({ serverHeartbeatIntervalMs: 500 });
     for (const name of NAMES) await cluster.add(name, {}, { tls: await tlsOf(name, EVERYTHING_VERIFIED) });
     const follower = await cluster.follower();
     expect((await put(follower, 'over-tls')).value).toBe(true);
