@@ -43,7 +43,6 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       what: 'a JavaScript regular expression made at run time',
       pattern: /new RegExp\(/,
       allowed: {
-        'packages/base/src/hide-in-text.ts': 'a secret of under 12 characters, with each character escaped that is no letter or digit',
         'packages/config/src/build/validate.ts': 'the datacenter, which was checked to be [a-z0-9_-]',
         'packages/traffic/src/inbound/relayed-caller.ts': 'made of a constant that the rules for Envoy share',
         'packages/xds/src/observed-traffic/counter.ts': 'made of a constant that the rules for Envoy share',
