@@ -11,6 +11,8 @@ const MIB = 1024 * 1024;
 const YOUNG_BYTES = 96 * MIB;
 /** The allocator is asked to give memory back when it keeps this much more than it did after the last time. */
 const TRIM_BYTES = 32 * MIB;
+/** The limit of a container can change while it runs. Finding it takes several files, and a busy server is measured 50 times a second. */
+const LIMIT_EVERY_MS = 500;
 
 /**
  * Measures this process against the limit of V8's heap, and against that of its control group or machine.
@@ -24,6 +26,7 @@ export function systemMemoryGauge(): MemoryGauge {
   let collect: NodeJS.GCFunction | undefined;
   let [resident, peakResident, peakHeld] = [0, 0, 0];
   let limitBytes = machineBytes;
+  let limitReadMs = -Infinity;
   const mallocTrim = lazyValue(loadMallocTrim);
   let leastSlack = Infinity;
   return {
@@ -31,8 +34,10 @@ export function systemMemoryGauge(): MemoryGauge {
       const { used_heap_size: heap, heap_size_limit: heapLimit, external_memory: buffers } = getHeapStatistics();
       try {
         resident = residentBytes();
-        // The limit of a container can change while it runs.
-        limitBytes = Math.min(groupLimitBytes() || machineBytes, machineBytes);
+        if (performance.now() - limitReadMs >= LIMIT_EVERY_MS) {
+          limitBytes = Math.min(groupLimitBytes() || machineBytes, machineBytes);
+          limitReadMs = performance.now();
+        }
       } catch {
         // Without a free descriptor the last readings stand.
       }
