@@ -294,10 +294,9 @@ export class Dispatcher {
       const answer = await encodeReply(baseHeaders, request, { ...reply, body: await body.encode() });
       recording?.keep(answer);
       permit?.resize(answer.body.length);
-      responder.send(answer, this.#blocking.isStopping, permit?.release);
-    } catch (thrown) {
+      await responder.sendLong(answer, this.#blocking.isStopping);
+    } finally {
       permit?.release();
-      throw thrown;
     }
   }
 

@@ -26,11 +26,10 @@ export interface Responder {
   readonly isGone: boolean;
   /** Calls `listener` once, when the answer is written or the client has left. */
   onEnd(listener: (isAnswered: boolean) => void): void;
-  /**
-   * @param isLast closes the connection after this answer
-   * @param onSent is called when the client has taken the body or has left. With it, a client that stops reading counts as idle.
-   */
-  send(answer: Answer, isLast: boolean, onSent?: () => void): void;
+  /** @param isLast closes the connection after this answer */
+  send(answer: Answer, isLast: boolean): void;
+  /** Like `send`, in pieces. Resolves when the client has taken the body or has left. A client that stops reading counts as idle. */
+  sendLong(answer: Answer, isLast: boolean): Promise<void>;
   /** Closes the connection at once. */
   destroy(): void;
 }

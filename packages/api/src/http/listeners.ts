@@ -34,6 +34,10 @@ const DEFAULT_MAX_HEADER_BYTES = 65_536;
 /** Limits how long a request may take to arrive, snapshot uploads included. Answers may take longer: blocking queries last 10 minutes. */
 const REQUEST_TIMEOUT_MS = 600_000;
 const HEADERS_TIMEOUT_MS = 30_000;
+const CLIENT_ERRORS: Readonly<Record<string, string>> = {
+  HPE_HEADER_OVERFLOW: '431 Request Header Fields Too Large',
+  ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
+};
 
 export async function openListeners(
   config: () => RuntimeConfig,
@@ -129,7 +133,7 @@ function configure<S extends HttpServer>(server: S): S {
       socket.destroy();
       return;
     }
-    const status = error.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request';
+    const status = CLIENT_ERRORS[error.code ?? ''] ?? '400 Bad Request';
     const head = 'Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\nConnection: close';
     socket.end(`HTTP/1.1 ${status}\r\n${head}\r\n\r\n${status}`);
   });

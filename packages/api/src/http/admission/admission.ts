@@ -9,12 +9,12 @@ const MIB = 1024 * KIB;
 const WAITING = { waitMs: 30_000, maxWaitingPerCaller: 20_000 };
 
 /** A write waits in Raft behind all that were admitted before it, so these limits decide how long a quiet caller waits in a storm. */
-const WRITES: FairQueueLimits = { ...WAITING, sharedBytes: 4 * MIB, maxBytes: 8 * MIB, smallBytes: 64 * KIB, holdMs: 1000 };
+const WRITES: FairQueueLimits = { ...WAITING, sharedBytes: 2 * MIB, maxBytes: 4 * MIB, smallBytes: 64 * KIB, holdMs: 1000 };
 /** An answer holds its memory until the client has read it, or has been idle for so long that its connection is closed. */
 const LONG_ANSWERS: FairQueueLimits = { ...WAITING, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
 
 /** The work of a write apart from its body, as the bytes that cost as much. */
-const WRITE_BYTES = 8 * KIB;
+const WRITE_BYTES = 6 * KIB;
 /** The size that is assumed for a body in chunks. */
 const CHUNKED_BYTES = 128 * KIB;
 

@@ -18,7 +18,7 @@ export interface Permit {
   /** Replaces the estimated size by the real one. */
   resize(bytes: number): void;
   /** Later calls have no effect. */
-  readonly release: () => void;
+  release(): void;
 }
 
 interface Caller {

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { isMovable, type WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
+import { writeLong } from '../reply/write-long.ts';
 import { type ReadRequest, RequestReader } from './request-reader.ts';
 
 export interface DirectOptions {
@@ -69,16 +70,30 @@ export class DirectConnection {
   }
 
   /** Writes the answer to the open request, and goes on with the next one. */
-  write({ head, body }: Answer, isLast: boolean, onSent?: () => void): void {
+  write({ head, body }: Answer, isLast: boolean): void {
     const socket = this.socket;
     const wholeHead = head + this.#options.lastLines(isLast);
     this.#options.writes.hold(socket);
     if (typeof body === 'string') {
-      socket.write(wholeHead + body, onSent);
+      socket.write(wholeHead + body);
     } else {
       socket.write(wholeHead, 'latin1');
-      socket.write(body, onSent);
+      socket.write(body);
     }
+    this.#finish(isLast);
+  }
+
+  async writeLong({ head, body }: Answer, isLast: boolean): Promise<void> {
+    const { socket } = this;
+    const close = (): void => this.destroy();
+    socket.setTimeout(this.#options.keepAliveMs, close).write(head + this.#options.lastLines(isLast), 'latin1');
+    await writeLong(socket, body);
+    socket.off('timeout', close);
+    this.#finish(isLast);
+  }
+
+  #finish(isLast: boolean): void {
+    const { socket } = this;
     if (isLast) socket.destroySoon();
     else if (socket.timeout !== this.#options.keepAliveMs) socket.setTimeout(this.#options.keepAliveMs);
     this.#open = undefined;
@@ -166,9 +181,15 @@ class DirectResponder implements Responder {
     (this.#listeners ??= []).push(listener);
   }
 
-  send(answer: Answer, isLast: boolean, onSent?: () => void): void {
-    if (this.isGone) return onSent?.();
-    this.#connection.write(answer, isLast, onSent);
+  send(answer: Answer, isLast: boolean): void {
+    if (this.isGone) return;
+    this.#connection.write(answer, isLast);
+    this.end(true);
+  }
+
+  async sendLong(answer: Answer, isLast: boolean): Promise<void> {
+    if (this.isGone) return;
+    await this.#connection.writeLong(answer, isLast);
     this.end(true);
   }
 

@@ -7,6 +7,7 @@ import type { ApiRequest } from '../request/api-request.ts';
 import type { Answer } from './answer.ts';
 import { acceptsGzip } from './gzip.ts';
 import { GZIP_TYPE, type Reply, type StreamWriter } from './reply.ts';
+import { writeLong } from './write-long.ts';
 
 /** Bytes queued for a slow reader of a stream. Further chunks are dropped. */
 const MAX_QUEUED_BYTES = 1024 * 1024;
@@ -33,11 +34,16 @@ export class NodeResponder implements Responder {
     this.response.once('close', () => listener(this.response.writableFinished));
   }
 
-  send({ status, headers, body }: Answer, isLast: boolean, onSent?: () => void): void {
-    if (this.isGone) return onSent?.();
-    if (onSent !== undefined) this.response.once('close', onSent).setTimeout(KEEP_ALIVE_TIMEOUT_MS, () => this.destroy());
+  send({ status, headers, body }: Answer, isLast: boolean): void {
     if (isLast) this.response.shouldKeepAlive = false;
     this.response.writeHead(status, [...headers]).end(body);
+  }
+
+  async sendLong({ status, headers, body }: Answer, isLast: boolean): Promise<void> {
+    if (isLast) this.response.shouldKeepAlive = false;
+    this.response.setTimeout(KEEP_ALIVE_TIMEOUT_MS, () => this.destroy());
+    await writeLong(this.response.writeHead(status, [...headers]), body);
+    this.response.end();
   }
 
   destroy(): void {

@@ -18,6 +18,8 @@ const LONG_ESTIMATE_MIN_BYTES = 4 * 1024 * 1024;
  * only how long the encoding has occupied the loop.
  */
 const slices = new SliceQueue(systemClock, { isRoundRobin: true });
+/** Whether a list of large items was begun at once in this turn of the event loop, in which many more such requests may arrive. */
+let isTurnUsed = false;
 
 export type Body = string | Buffer;
 
@@ -60,8 +62,13 @@ function encodeAll<T>(
   const createWriter = (): ListWriter<T> =>
     new ListWriter(items, encode, indent ? `${open}\n    ` : open, indent ? ',\n    ' : ',', indent ? `\n${close}` : close);
   const writer = createWriter();
-  const head = items.length <= AT_ONCE_ITEMS ? writer.write(AT_ONCE_ITEMS, AT_ONCE_LENGTH) : '';
-  return writer.isDone ? toBody(head) : slices.run(writeUnlessLong(writer, [Buffer.from(head)], createWriter));
+  const head = items.length <= AT_ONCE_ITEMS && !isTurnUsed ? writer.write(AT_ONCE_ITEMS, AT_ONCE_LENGTH) : '';
+  if (writer.isDone) return toBody(head);
+  if (head !== '') {
+    isTurnUsed = true;
+    setImmediate(() => (isTurnUsed = false));
+  }
+  return slices.run(writeUnlessLong(writer, [Buffer.from(head)], createWriter));
 }
 
 function* writeUnlessLong<T>(writer: ListWriter<T>, parts: Buffer[], createWriter: () => ListWriter<T>): Steps<Buffer | LongBody> {

@@ -1,0 +1,17 @@
+import type { Writable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+/** The system takes megabytes in one call, and blocks the event loop while it finds the memory for them. */
+const PIECE_BYTES = 256 * 1024;
+
+/** Writes one piece in each turn of the event loop. Resolves when the connection has taken all of them, or has closed. */
+export async function writeLong(output: Writable, body: string | Buffer): Promise<void> {
+  const bytes = typeof body === 'string' ? Buffer.from(body) : body;
+  for (let start = 0; start < bytes.length && !output.destroyed; start += PIECE_BYTES) {
+    const { promise: isOver, resolve } = Promise.withResolvers<unknown>();
+    output.once('close', resolve).write(bytes.subarray(start, start + PIECE_BYTES), resolve);
+    await isOver;
+    output.off('close', resolve);
+    await nextTurn();
+  }
+}
