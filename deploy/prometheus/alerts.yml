@@ -29,7 +29,8 @@ groups:
       - alert: LictorLogFailed
         expr: consul_raft_log_failed == 1 or increase(consul_raft_log_failures[10m]) > 2
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} cannot write its Raft log, because its disk is full or fails: lictor doctor shows which" }
+        annotations:
+          { summary: "{{ $labels.instance }} cannot write its Raft log, because its disk is full or fails: lictor doctor shows which" }
       - alert: LictorDiskNearlyFull
         expr: consul_server_disk_low == 1
         for: 1m
