@@ -1,10 +1,12 @@
 import type { Writable } from 'node:stream';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 
 /** The system takes megabytes in one call, and blocks the event loop while it finds the memory for them. */
 const PIECE_BYTES = 256 * 1024;
 
-/** Writes one piece in each turn of the event loop. Resolves when the connection has taken all of them, or has closed. */
+const slices = new SliceQueue(systemClock);
+
+/** Writes a body in pieces, between which the event loop runs. Resolves when the connection has taken all of them, or has closed. */
 export async function writeLong(output: Writable, body: string | Buffer): Promise<void> {
   const bytes = typeof body === 'string' ? Buffer.from(body) : body;
   for (let start = 0; start < bytes.length && !output.destroyed; start += PIECE_BYTES) {
@@ -12,6 +14,6 @@ export async function writeLong(output: Writable, body: string | Buffer): Promis
     output.once('close', resolve).write(bytes.subarray(start, start + PIECE_BYTES), resolve);
     await isOver;
     output.off('close', resolve);
-    await nextTurn();
+    await slices.turn();
   }
 }

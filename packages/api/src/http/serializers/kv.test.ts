@@ -2,6 +2,7 @@ import type { KvEntry } from '@lictor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeJson } from '../reply/encode-json.ts';
+import { wholeBody } from '../reply/sliced-json.ts';
 import { kvEntryJson, serializeKvEntries, serializeKvEntry } from './kv.ts';
 
 const index = fc.nat();
@@ -21,7 +22,7 @@ describe('a KV entry', () => {
       fc.asyncProperty(entry, fc.boolean(), async (value, indent) => {
         const text = encodeJson([kvEntryJson(value)], indent);
         expect(serializeKvEntry(value, indent).toString()).toBe(text);
-        expect(String(await serializeKvEntries([value], indent))).toBe(text);
+        expect(String(await wholeBody(serializeKvEntries([value], indent)))).toBe(text);
       }),
     );
   });
