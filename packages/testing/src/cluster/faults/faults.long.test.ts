@@ -150,7 +150,7 @@ describe('a fault of the network', () => {
 });
 
 describe('a fault of the disk', () => {
-  it.each(['full', 'failing'] as const)('ends leadership, and the server recovers after a restart: %s', async (fault) => {
+  it.each(['full', 'failing'] as const)('ends leadership, and the server passes reads on and recovers: %s', async (fault) => {
     const cluster = await start({ servers: 3 });
     const old = await cluster.leader();
     const [one] = others(cluster, old);
@@ -159,8 +159,10 @@ describe('a fault of the disk', () => {
     void old.client.kv.put('k', 'lost').catch(() => undefined);
     await poll(async () => [undefined, old.name].includes(await leaderSeenBy(one))).toBe(false);
     await poll(() => one.client.kv.put('k', 'after').catch(() => false)).toBe(true);
-    expect(await value(old, 'k')).not.toBe('after');
+    await poll(() => value(old, 'k')).toBe('after');
+    await expect(old.client.status.leader()).rejects.toThrow(/log/);
     cluster.faults.heal();
+    await poll(() => old.client.status.leader().catch(() => '')).toMatch(/:\d+$/);
     await old.kill();
     await old.start();
     await poll(() => value(old, 'k')).toBe('after');
