@@ -160,7 +160,8 @@ describe('a fault of the disk', () => {
     await poll(async () => [undefined, old.name].includes(await leaderSeenBy(one))).toBe(false);
     await poll(() => one.client.kv.put('k', 'after').catch(() => false)).toBe(true);
     await poll(() => value(old, 'k')).toBe('after');
-    await expect(old.client.status.leader()).rejects.toThrow(/log/);
+    // The server opens its log again and again, and has no fault to report until the next write.
+    await poll(() => old.client.status.leader().catch(String)).toMatch(/log/);
     cluster.faults.heal();
     await poll(() => old.client.status.leader().catch(() => '')).toMatch(/:\d+$/);
     await old.kill();
