@@ -15,19 +15,14 @@ export class SmallDisk {
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=128m', 'none', folder]);
   }
 
-  /** Takes all room but `leftBytes`. */
+  /** Takes all room but `leftBytes`. The server writes and deletes meanwhile, so the room is measured anew for each megabyte. */
   fill(leftBytes = 0): void {
-    const filler = join(this.#folder, 'filler');
-    const { bavail, bsize } = statfsSync(this.#folder);
-    // The server writes meanwhile, so the last megabyte is taken until nothing fits.
-    execFileSync('fallocate', ['-l', String(bavail * bsize - (leftBytes || 2 ** 20)), filler]);
-    if (leftBytes > 0) return;
+    const megabyte = Buffer.alloc(2 ** 20);
     try {
-      appendFileSync(filler, Buffer.alloc(2 ** 23));
-    } catch {
-      return;
+      while (leftBytes === 0 || this.#freeBytes() > leftBytes) appendFileSync(join(this.#folder, 'filler'), megabyte);
+    } catch (error) {
+      if (leftBytes > 0 || (error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
     }
-    throw new Error(`${this.#folder} is not full`);
   }
 
   free(): void {
@@ -36,5 +31,10 @@ export class SmallDisk {
 
   unmount(): void {
     execFileSync('umount', ['-l', this.#folder]);
+  }
+
+  #freeBytes(): number {
+    const { bavail, bsize } = statfsSync(this.#folder);
+    return bavail * bsize;
   }
 }
