@@ -1,4 +1,5 @@
 import { connect as connectSocket } from 'node:net';
+import { queryObjects } from 'node:v8';
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, silentMetrics } from '@lictor/protocol';
 import { systemClock } from '@lictor/protocol/system';
@@ -168,6 +169,17 @@ describe('messages', () => {
     const all = Array.from({ length: 1000 }, (_, position) => position + 1);
     await until(() => a.received.length === 1000 && b.received.length === 1000);
     expect([rounds(a), rounds(b)]).toEqual([all, all]);
+  });
+
+  it('are not kept once they were sent', async () => {
+    const [a, b] = await pair();
+    const before = queryObjects(Buffer, { format: 'count' });
+    for (let round = 1; round <= 400; round++) {
+      a.transport.send(heartbeat('a', 'b', round));
+      await new Promise<void>((wake) => waiting.push(wake));
+    }
+    expect(b.received).toHaveLength(400);
+    expect(queryObjects(Buffer, { format: 'count' }) - before).toBeLessThan(100);
   });
 
   it('reach a server that returns without a pause after the failed attempts, because it calls first', async () => {

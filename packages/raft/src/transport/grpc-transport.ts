@@ -67,6 +67,8 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   // A stream gets its reply only at the end, so grpc-js would keep up to a megabyte of sent messages for a retry: many minutes of
   // heartbeats, each holding a shared 64 KiB slab. The core itself sends again whatever was lost.
   'grpc.enable_retries': 0,
+  // The buffer for retries is filled even when they are disabled.
+  'grpc.per_rpc_retry_buffer_size': 0,
 };
 
 /**
