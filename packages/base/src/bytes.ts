@@ -4,3 +4,12 @@ export function hasAt(bytes: Uint8Array, start: number, part: Uint8Array): boole
   for (let at = 0; at < part.length; at++) if (bytes[start + at] !== part[at]) return false;
   return true;
 }
+
+/**
+ * Returns bytes that can be kept for long: the view itself if it fills most of its buffer, or else a copy, because a view keeps its whole
+ * buffer in memory. The bytes must never change.
+ */
+export function compactBytes(view: Uint8Array): Uint8Array {
+  // The prototype's own method copies also a Buffer, and never into Node's shared pool.
+  return 8 * view.length >= 7 * view.buffer.byteLength ? view : Uint8Array.prototype.slice.call(view);
+}

@@ -4,7 +4,7 @@ import { Level } from 'level';
 import { ADVICE, RaftError } from '../core/errors.ts';
 import { repairFiles, type TornWrite } from './leveldb/repair.ts';
 import { findDamagedTable } from './leveldb/table-file.ts';
-import type { LogDisk, StoredRecord } from './log-disk.ts';
+import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
 import { writeCount } from './log-record.ts';
 import { syncFolder } from './system-files.ts';
 
@@ -18,7 +18,7 @@ const ONLY_NEW: object = { createIfMissing: false, errorIfExists: true };
 const IN_READS: object = { highWaterMarkBytes: READ_BYTES };
 
 /** The maximum number of removals in one batch, so that it is built in less than 10 ms. */
-const REMOVED_AT_ONCE = 4000;
+const REMOVED_AT_ONCE = 2000;
 
 /**
  * Opens LevelDB in one folder. Its batches are atomic across a crash. `onTornWrite` is called for a write that a crash has cut off.
@@ -32,6 +32,15 @@ export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void
     if (level === undefined) throw new RaftError('stopped', 'the log is not open');
     return level;
   };
+  // A chained batch would keep a native copy of its records until the next full garbage collection, which V8 does not count.
+  const write = ({ puts, deletes }: RecordBatch): Promise<void> =>
+    opened().batch(
+      [
+        ...deletes.map((index) => ({ type: 'del' as const, key: keyOf(index) })),
+        ...puts.map(({ index, bytes }) => ({ type: 'put' as const, key: keyOf(index), value: bytes })),
+      ],
+      SYNCED,
+    );
   return {
     open: async () => {
       if (level !== undefined) return;
@@ -45,18 +54,12 @@ export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void
       await syncFolder(folder);
     },
     read: () => readRecords(opened()),
-    write: ({ puts, deletes }) => {
-      const batch = opened().batch();
-      for (const index of deletes) batch.del(keyOf(index));
-      for (const { index, bytes } of puts) batch.put(keyOf(index), bytes);
-      return batch.write(SYNCED);
-    },
+    write,
     removeRange: async (from, through) => {
       // These writes are synced too, so that a crash can only cut off the last write in LevelDB's files.
       for (let start = from; start <= through; start += REMOVED_AT_ONCE) {
-        const batch = opened().batch();
-        for (let index = start; index <= Math.min(through, start + REMOVED_AT_ONCE - 1); index++) batch.del(keyOf(index));
-        await batch.write(SYNCED);
+        const length = Math.min(through - start + 1, REMOVED_AT_ONCE);
+        await write({ puts: [], deletes: Array.from({ length }, (_, position) => start + position) });
       }
     },
     close: async () => {

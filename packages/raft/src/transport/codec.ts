@@ -1,3 +1,4 @@
+import { compactBytes } from '@lictor/base';
 import { MSGPACK_OPTIONS } from '@lictor/protocol/internal';
 import { Packr } from 'msgpackr/pack';
 import type { Entry, EntryKind, Membership, SnapshotMeta } from '../core/entry.ts';
@@ -35,12 +36,10 @@ export function encodeFrame(messages: readonly Message[]): Buffer {
 /** @throws RaftError `corrupt`; the caller should then close the connection */
 export function decodeFrame(bytes: Uint8Array): readonly Message[] {
   if (bytes.length > MAX_FRAME_BYTES) throw corrupt(`frame of ${bytes.length} bytes`);
-  // Entries are views of one copy of the frame. The frame itself may be part of a larger buffer, which they would keep in memory.
-  const own = Buffer.allocUnsafeSlow(bytes.length);
-  own.set(bytes);
   let value: unknown;
   try {
-    value = packr.unpack(own);
+    // Entries are views of the frame, and stay in the log for long.
+    value = packr.unpack(compactBytes(bytes));
   } catch {
     throw corrupt('the frame cannot be decoded');
   }

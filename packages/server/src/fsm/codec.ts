@@ -1,6 +1,6 @@
 import { hasAt, isObject } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
-import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack } from '../msgpack/codec.ts';
+import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack, encodeMsgpackTemporarily } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
 import { RESTORE_CHUNK } from './commands/restore.ts';
 import { maybeDecodeKvCommand } from './kv-command.ts';
@@ -16,7 +16,7 @@ let slabUsedBytes = 0;
 
 /** @throws LictorError `too-large` */
 export function encodeCommand(command: Command): Uint8Array {
-  const bytes = encodeMsgpack(command);
+  const bytes = encodeMsgpackTemporarily(command);
   if (bytes.length > MAX_ENTRY_BYTES) {
     throw new LictorError('too-large', `command of ${bytes.length} bytes exceeds the limit of ${MAX_ENTRY_BYTES}`);
   }

@@ -1,4 +1,4 @@
-import { hasAt } from '@lictor/base';
+import { compactBytes, hasAt } from '@lictor/base';
 import { encodeMsgpack } from '../msgpack/codec.ts';
 import { readHead } from '../msgpack/walk.ts';
 import { KV_APPLY } from './commands/kv.ts';
@@ -70,9 +70,9 @@ class ValueReader {
     return this.#bytes.toString('latin1', this.#start, this.#end);
   }
 
-  /** Returns a copy, because the state outlives the log entry. */
+  /** The state outlives the log entry, and shares its memory only when the value is most of it. */
   bytes(): Uint8Array | undefined {
-    return this.#next('binary') ? Uint8Array.prototype.slice.call(this.#bytes, this.#start, this.#end) : undefined;
+    return this.#next('binary') ? compactBytes(this.#bytes.subarray(this.#start, this.#end)) : undefined;
   }
 
   #next(kind: 'scalar' | 'string' | 'binary'): boolean {
