@@ -207,6 +207,8 @@ export {
   type RequestLimits,
   retryElsewhere,
   retryLater,
+  WRITE_ADMISSION,
+  WRITE_OVERHEAD_BYTES,
   type Permission,
   type RaftConfiguration,
   type ReadMethod,

@@ -6,11 +6,12 @@ import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
 import { needsSteps } from './encode-steps.ts';
 import { BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
-import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
+import type { ServerRpcCall, ServerRpcDeps } from './types.ts';
 import { KIND, LAST_CALL_METADATA, type ServerRpcStream, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
+import type { AdmittingHandler } from './write-admission.ts';
 
 /** Limits and codec that the streams of one service share. */
 export interface ServiceResources {
@@ -32,7 +33,8 @@ interface ServedCall {
 /** The callee's end of a stream, which carries out the calls and sends their replies. */
 export class ServedStream {
   readonly #call: ServerRpcStream;
-  readonly #handler: ServerRpcHandler;
+  readonly #peer: string;
+  readonly #handler: AdmittingHandler;
   readonly #limits: ServerRpcLimits;
   readonly #codec: SlicedCodec;
   readonly #deps: ServerRpcDeps;
@@ -47,9 +49,10 @@ export class ServedStream {
   /** Called when no call is in progress any more; undefined unless the stream is draining. */
   #onDrained: (() => void) | undefined;
 
-  constructor(call: ServerRpcStream, handler: ServerRpcHandler, shared: ServiceResources, deps: ServerRpcDeps, onEnd: () => void) {
+  constructor(call: ServerRpcStream, handler: AdmittingHandler, shared: ServiceResources, deps: ServerRpcDeps, onEnd: () => void) {
     const { limits, budget, codec } = shared;
     this.#call = call;
+    this.#peer = call.getPeer();
     this.#handler = handler;
     this.#limits = limits;
     this.#codec = codec;
@@ -114,7 +117,7 @@ export class ServedStream {
     if (this.#isEnded) return;
     this.#deps.metrics.incrCounter('rpc.peer.rejected');
     this.#deps.logger.warn('closed a server connection that sent invalid data', {
-      peer: this.#call.getPeer(),
+      peer: this.#peer,
       error: LictorError.from(thrown).message,
     });
     this.end({ code: status.INVALID_ARGUMENT, details: 'invalid RPC frame' });
@@ -151,30 +154,30 @@ export class ServedStream {
     this.#lastCall = Math.max(this.#lastCall, id);
     this.#inFlight.set(id, served);
     if (body.length <= SLICED_BYTES) {
-      this.#run(id, served, decodeRequest(body));
+      this.#run(id, served, decodeRequest(body), body.length);
       return;
     }
     this.#codec
       .decode(body, signal)
-      .then((decoded) => this.#run(id, served, toRequest(decoded)))
+      .then((decoded) => this.#run(id, served, toRequest(decoded), body.length))
       .catch((thrown: unknown) => {
         if (!signal.aborted) this.#refuse(thrown);
       });
   }
 
-  #run(id: number, served: ServedCall, { method, request, options }: DecodedRequest): void {
+  #run(id: number, served: ServedCall, { method, request, options }: DecodedRequest, bytes: number): void {
     const { signal } = served.controller;
     if (signal.aborted) return;
     // Draining began while the request was decoded; nothing was carried out yet.
     if (this.#onDrained !== undefined) return this.#reject(id, served);
     served.isRepeatable = rulesOf(method)?.isRepeatable === true;
-    this.#answer({ method, request, options: { ...options, signal } })
+    this.#answer({ method, request, options: { ...options, signal } }, bytes)
       .then((value) => this.#reply(id, served, TRANSFER_METHODS.has(method) ? this.#keepTransfer(id, served, value) : value))
       .catch((thrown: unknown) => this.#settle(id, served, () => this.#sendError(id, LictorError.from(thrown))));
   }
 
-  async #answer(call: Parameters<ServerRpcHandler>[0]): Promise<unknown> {
-    if (call.method !== TRANSFER_PART) return this.#handler(call);
+  async #answer(call: ServerRpcCall, bytes: number): Promise<unknown> {
+    if (call.method !== TRANSFER_PART) return this.#handler(call, this.#peer, bytes);
     const [id, part] = Array.isArray(call.request) ? (call.request as unknown[]) : [];
     const transfer = this.#transfers.get(id as number)?.transfer;
     if (transfer === undefined || !(part instanceof Uint8Array)) throw new LictorError('invalid-argument', 'no part of an open transfer');

@@ -5,6 +5,7 @@ import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
 import { CALLS, CLUSTER_METADATA, type ServerRpcStream } from './protocol.ts';
 import { ServedStream } from './served-stream.ts';
 import { SlicedCodec } from './sliced-codec.ts';
+import { admitWrites } from './write-admission.ts';
 
 export interface ServerRpcServiceOptions {
   /** The gRPC method to serve: `CALLS` when absent. */
@@ -37,6 +38,7 @@ export function createServerRpcService(options: ServerRpcServiceOptions, handler
   const limits = { ...DEFAULT_SERVER_RPC_LIMITS, ...options.limits };
   const budget = new PartialValueBudget(limits.maxPartialBytes);
   const codec = new SlicedCodec(budget, deps.clock);
+  const admitting = admitWrites(handler, deps);
   const streams = new Set<ServedStream>();
   let isClosed = false;
 
@@ -48,7 +50,7 @@ export function createServerRpcService(options: ServerRpcServiceOptions, handler
       call.emit('error', refusal);
       return;
     }
-    const stream = new ServedStream(call, handler, { limits, budget, codec }, deps, () => streams.delete(stream));
+    const stream = new ServedStream(call, admitting, { limits, budget, codec }, deps, () => streams.delete(stream));
     streams.add(stream);
     stream.start();
   };

@@ -1,20 +1,16 @@
+import { FairQueue, type FairQueueLimits, type Permit } from '@lictor/base';
 import { type Clock, LictorError, type Metrics } from '@lictor/protocol';
-import type { LongBody } from '../reply/sliced-json.ts';
-import type { ApiRequest } from '../request/api-request.ts';
-import { announcedLength } from '../request/body.ts';
-import { FairQueue, type FairQueueLimits, type Permit } from './fair-queue.ts';
+import { WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
+import type { LongBody } from './reply/sliced-json.ts';
+import type { ApiRequest } from './request/api-request.ts';
+import { announcedLength } from './request/body.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
-const WAITING = { waitMs: 30_000, maxWaitingPerCaller: 20_000 };
 
-/** A write waits in Raft behind all that were admitted before it, so these limits decide how long a quiet caller waits in a storm. */
-const WRITES: FairQueueLimits = { ...WAITING, sharedBytes: 2 * MIB, maxBytes: 4 * MIB, smallBytes: 64 * KIB, holdMs: 1000 };
 /** An answer holds its memory until the client has read it, or has been idle for so long that its connection is closed. */
-const LONG_ANSWERS: FairQueueLimits = { ...WAITING, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
+const LONG_ANSWERS: FairQueueLimits = { ...WRITE_ADMISSION, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
 
-/** The work of a write apart from its body, as the bytes that cost as much. */
-const WRITE_BYTES = 6 * KIB;
 /** The size that is assumed for a body in chunks. */
 const CHUNKED_BYTES = 128 * KIB;
 
@@ -28,7 +24,7 @@ export class Admission {
   readonly #metrics: Metrics;
 
   constructor({ clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics }) {
-    this.#writes = new FairQueue(WRITES, clock);
+    this.#writes = new FairQueue(WRITE_ADMISSION, clock);
     this.#longAnswers = new FairQueue(LONG_ANSWERS, clock);
     this.#metrics = metrics;
   }
@@ -40,8 +36,8 @@ export class Admission {
   write(request: ApiRequest): Permit | Promise<Permit> | undefined {
     if (FIRST.test(request.target.path)) return undefined;
     // A body above the limit of its route is refused unread, so its announced length must not take all the room.
-    const bodyBytes = Math.min(announcedLength(request.message) ?? CHUNKED_BYTES, WRITES.sharedBytes);
-    return this.#admit(this.#writes, 'writes', request, WRITE_BYTES + bodyBytes);
+    const bodyBytes = Math.min(announcedLength(request.message) ?? CHUNKED_BYTES, WRITE_ADMISSION.sharedBytes);
+    return this.#admit(this.#writes, 'writes', request, WRITE_OVERHEAD_BYTES + bodyBytes);
   }
 
   /**

@@ -1,7 +1,7 @@
-import { FakeClock } from '@lictor/protocol/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FairQueue, type FairQueueLimits, type Permit } from './fair-queue.ts';
+import { FakeClock } from './testing/index.ts';
 
 const LIMITS: FairQueueLimits = {
   sharedBytes: 100,

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from './ports/clock.ts';
 
 export interface FairQueueLimits {
   /** What all callers may hold together, before those that hold something have to wait. */

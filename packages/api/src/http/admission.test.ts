@@ -4,9 +4,9 @@ import { text } from 'node:stream/consumers';
 import { type Metrics, type ServerRpc, silentMetrics } from '@lictor/protocol';
 import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startTestApi } from '../../testing/http.ts';
-import { openSocket } from '../../testing/raw-http.ts';
-import { FakeServerRpc, kvHandlers } from '../../testing/server-rpc.ts';
+import { startTestApi } from '../testing/http.ts';
+import { openSocket } from '../testing/raw-http.ts';
+import { FakeServerRpc, kvHandlers } from '../testing/server-rpc.ts';
 
 const LARGE = 'x'.repeat(500_000);
 const STORM = { 'x-consul-token': 'storm' };
