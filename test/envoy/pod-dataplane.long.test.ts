@@ -11,7 +11,7 @@ import { DEFAULT_DATAPLANE_SETTINGS } from '../../packages/dataplane/src/setting
 import { systemClock } from '../../packages/base/src/system/index.ts';
 import { decode, Secret, type TapPage } from '../../packages/protocol/src/index.ts';
 import { trafficReport } from '../../packages/protocol/src/internal.ts';
-import { freePortRange, freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
+import { freePortRange, freePorts, LICTOR, run, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
@@ -303,6 +303,19 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
       server.start();
       await cluster.api('GET', '/v1/catalog/nodes', undefined, server);
     }));
+
+  it('outlast a lack of descriptors in which they lose their server', async () => {
+    const limitTo = (files: number) => run('prlimit', [`--pid=${web.process.pid}`, `--nofile=${files}:`]);
+    const from = web.process.output.length;
+    expect((await limitTo(0)).code).toBe(0);
+    for (const socket of relayed.flatMap(({ sockets }) => sockets)) socket.destroy();
+    await web.process.waitFor(/EMFILE/, from);
+    await limitTo(1024);
+    await web.process.waitFor(/connected to a server/, from);
+    await answers(ports.toApi, 200);
+    await undisturbed(() => answers(web.probePort, 200, '/ready'));
+    expect(web.process.output).not.toContain('A background task has failed');
+  });
 
   it('move when their server is killed', () =>
     undisturbed(async () => {

@@ -1,28 +1,23 @@
 // Measures the built controller with many pods on a control plane without nodes:
 // `node --conditions=lictor-source test/kubernetes/bench/scale.ts [--pods=1250,2500,5000] [--samples=100] [--idle=30]`.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { connectToKubernetes } from '../../../packages/kubernetes/src/api/client.ts';
 import type { KubeApi } from '../../../packages/kubernetes/src/api/kube-api.ts';
-import { NAMESPACES, NODES, type Pod, PODS, SECRETS, SERVICE_ACCOUNTS, SERVICES } from '../../../packages/kubernetes/src/api/resources.ts';
-import { namesOf } from '../../../packages/kubernetes/src/common/names.ts';
+import { NAMESPACES, NODES, type Pod, PODS, SERVICE_ACCOUNTS, SERVICES } from '../../../packages/kubernetes/src/api/resources.ts';
 import { admitPod } from '../../../packages/kubernetes/src/inject/pod.ts';
 import { runningAt, serviceWith } from '../../../packages/kubernetes/src/testing/pods.ts';
 import { settingsWith } from '../../../packages/kubernetes/src/testing/settings.ts';
-import { createClient, type LictorClient, watch } from '../../../packages/sdk/src/index.ts';
+import { type LictorClient, watch } from '../../../packages/sdk/src/index.ts';
 import { readProcessStats } from '../../../packages/test-kit/src/index.ts';
-import { BIN, ControlPlane } from '../../support/control-plane.ts';
-import { freePorts, LICTOR, run, TestProcess, until } from '../../support/process.ts';
-import { CHART } from '../support/chart.ts';
+import { startRelease } from '../support/release.ts';
 
 const PODS_PER_NODE = 40;
 const PODS_PER_SERVICE = 10;
 const SERVICES_PER_NAMESPACE = 20;
 const PARALLEL_WRITES = 8;
-const TOKEN = '0f6d1c52-0b6e-4f0a-9c1d-2e5f8a7b6c4d';
 const settings = settingsWith();
 
 const { values } = parseArgs({
@@ -48,31 +43,11 @@ function print(text: string): void {
 /** The pods exist before the controller starts, so its time includes its own start and is not bounded by the API server's writes. */
 async function measure(count: number): Promise<void> {
   await using stack = new AsyncDisposableStack();
-  const plane = stack.adopt(new ControlPlane(), (each) => each.stop());
-  await plane.start();
-  const kubeconfig = join(plane.folder, 'admin.conf');
-  const kube = stack.adopt(connectToKubernetes(kubeconfig, {}), (each) => each.close());
-  const start = (...args: string[]): TestProcess =>
-    stack.adopt(new TestProcess(LICTOR, args, { cwd: plane.folder }), async (each) => void (await each.stop('SIGKILL')));
-  await prepareRelease(plane, kube, kubeconfig);
+  const { plane, kube, servers, startController } = await startRelease(stack);
   const pods = await createPods(kube, count, readFileSync(join(plane.folder, 'ca.pem'), 'utf8'));
 
-  const [http, server, serf_lan, webhooks] = await freePorts(4);
-  const acl = { enabled: true, default_policy: 'deny', tokens: { initial_management: TOKEN, agent: TOKEN } };
-  const ports = { http, server, serf_lan, serf_wan: -1, dns: -1, grpc: -1, grpc_tls: -1 };
-  writeFileSync(join(plane.folder, 'server.json'), JSON.stringify({ acl, ports, server: true, bootstrap_expect: 1, data_dir: 'data' }));
-  writeFileSync(join(plane.folder, 'settings.json'), JSON.stringify(settings));
-  const agent = start('agent', '-config-file=server.json', '-bind=127.0.0.1');
-  const servers = stack.use(createClient({ address: `127.0.0.1:${http}`, token: TOKEN }));
-  await until(
-    () => servers.acl.tokens.self(),
-    () => `the server leads:\n${agent.output}`,
-    { retryErrors: true },
-  );
-
   const startedMs = performance.now();
-  const flags = `-settings=settings.json -kubeconfig=admin.conf -http-addr=127.0.0.1:${http} -token=${TOKEN} -webhook-addr=127.0.0.1:${webhooks}`;
-  const controller = start('kubernetes', 'controller', ...flags.split(' '));
+  const controller = startController();
   const hasFailed = controller.exited.then(() => Promise.reject(new Error(`the controller has ended:\n${controller.output}`)));
   for (let service = 0; service * PODS_PER_SERVICE < count; service++) {
     const instances = Math.min(PODS_PER_SERVICE, count - service * PODS_PER_SERVICE);
@@ -95,24 +70,6 @@ async function measure(count: number): Promise<void> {
     `${delays[delays.length >> 1]?.toFixed(0)} / ${delays.at(-1)?.toFixed(0)} ms`,
   ];
   print(`| ${columns.join(' | ')} |`);
-}
-
-/** Creates what the controller's parts wait for: the chart's definitions, and the reviewer's Secret. */
-async function prepareRelease(plane: ControlPlane, kube: KubeApi, kubeconfig: string): Promise<void> {
-  const env = { KUBECONFIG: kubeconfig, HOME: plane.folder };
-  const chart = await run(join(BIN, 'helm'), ['template', 'lictor', CHART, '--namespace=lictor'], { env });
-  const definitions = chart.stdout.split(/^---$/m).filter((text) => text.includes('\nkind: CustomResourceDefinition\n'));
-  const applied = await run(join(BIN, 'kubectl'), ['create', '--validate=false', '-f', '-'], { env, input: definitions.join('---') });
-  if (applied.code !== 0) throw new Error(chart.stderr + applied.stderr);
-  const metadata = { namespace: 'lictor', name: namesOf(settings).reviewer };
-  await kube.create(NAMESPACES, { metadata: { name: 'lictor' } });
-  await kube.create(SERVICE_ACCOUNTS, { metadata });
-  const path = `/api/v1/namespaces/lictor/serviceaccounts/${metadata.name}/token`;
-  const { status } = await plane.write<{ status: { token: string } }>('POST', path, {});
-  await kube.create(SECRETS, {
-    metadata,
-    data: { token: btoa(status.token), 'ca.crt': readFileSync(join(plane.folder, 'ca.pem'), 'base64') },
-  });
 }
 
 /** Creates ready pods as the webhook admits them, with their nodes, namespaces, accounts and Services. */
