@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { measureMemory, runInNewContext } from 'node:vm';
 import { lazyValue } from '@lictor/base';
-import { loadMallocTrim } from '@lictor/base/system';
+import { loadMallocTrim, withoutWarnings } from '@lictor/base/system';
 import type { MemoryGauge } from '@lictor/server/internal';
 
 const MIB = 1024 * 1024;
@@ -13,6 +13,8 @@ const YOUNG_BYTES = 96 * MIB;
 const TRIM_BYTES = 32 * MIB;
 /** The limit of a container can change while it runs. Finding it takes several files, and a busy server is measured 50 times a second. */
 const LIMIT_EVERY_MS = 500;
+/** A burst has made V8 hold this much more than before, and at least this share more. It has ended when a second changes little. */
+const BURST = { bytes: 48 * MIB, share: 0.25, calmBytes: 2 * MIB } as const;
 
 /**
  * Measures this process against the limit of V8's heap, and against that of its control group or machine.
@@ -29,6 +31,8 @@ export function systemMemoryGauge(): MemoryGauge {
   let limitReadMs = -Infinity;
   const mallocTrim = lazyValue(loadMallocTrim);
   let leastSlack = Infinity;
+  // A measurement makes V8 collect the whole heap within 20 s, in small steps. `gc` would stop the process until it has finished.
+  const collectAfterBurst = collectorAfterBursts(() => withoutWarnings(measureMemory));
   return {
     read: () => {
       const { used_heap_size: heap, heap_size_limit: heapLimit, external_memory: buffers } = getHeapStatistics();
@@ -58,13 +62,31 @@ export function systemMemoryGauge(): MemoryGauge {
       collect({ type: 'minor' });
     },
     trim: () => {
-      const { total_physical_size: heap, external_memory: buffers } = getHeapStatistics();
+      const { total_physical_size: heap, used_heap_size: used, external_memory: buffers } = getHeapStatistics();
+      collectAfterBurst(used + buffers);
       const slack = resident - heap - buffers;
       leastSlack = Math.min(leastSlack, slack);
       if (slack - leastSlack < TRIM_BYTES) return;
       mallocTrim()();
       leastSlack = Infinity;
     },
+  };
+}
+
+/**
+ * V8 collects when the program allocates, so a server that has become idle would keep the garbage of its last burst.
+ * @returns the function that is told once a second how many bytes V8 holds
+ */
+export function collectorAfterBursts(collect: () => Promise<unknown>): (heldBytes: number) => void {
+  let [least, last] = [Infinity, 0];
+  let isCollecting = false;
+  const collected = (): void => void ([least, isCollecting] = [Infinity, false]);
+  return (held) => {
+    const isCalm = Math.abs(held - last) < BURST.calmBytes;
+    [least, last] = [Math.min(least, held), held];
+    if (isCollecting || !isCalm || held - least < Math.max(BURST.bytes, BURST.share * least)) return;
+    isCollecting = true;
+    collect().then(collected, collected);
   };
 }
 

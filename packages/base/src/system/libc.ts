@@ -1,4 +1,5 @@
 import { getSystemErrorMap } from 'node:util';
+import { withoutWarnings } from './without-warnings.ts';
 
 /** The calls of Linux that Node has no API for. Each throws an error with the `code` of its errno, as Node's own calls do. */
 export interface Libc {
@@ -69,14 +70,7 @@ export function loadMallocTrim(): () => void {
 }
 
 function loadFfi(subject: string): Ffi {
-  const warn = Object.getOwnPropertyDescriptor(process, 'emitWarning');
-  // Node warns that the module is experimental. The warning is hidden because an operator can do nothing about it.
-  process.emitWarning = () => undefined;
-  try {
-    const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined;
-    if (ffi === undefined) throw new Error(`${subject} need node:ffi of Node 26.1 or newer, and this is ${process.version}`);
-    return ffi;
-  } finally {
-    if (warn !== undefined) Object.defineProperty(process, 'emitWarning', warn);
-  }
+  const ffi = withoutWarnings(() => process.getBuiltinModule('node:ffi') as Ffi | undefined);
+  if (ffi === undefined) throw new Error(`${subject} need node:ffi of Node 26.1 or newer, and this is ${process.version}`);
+  return ffi;
 }

@@ -9,7 +9,7 @@ export interface MemoryGauge {
   read(): readonly MemoryReading[];
   /** Collects all garbage, which stops the process for a time that grows with its heap. */
   collect(): void;
-  /** Gives the memory that the allocator has kept back to the system, if that is much. */
+  /** Gives unused memory back to the system, if there is much. It is called once a second. */
   trim(): void;
 }
 

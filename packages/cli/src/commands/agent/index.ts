@@ -17,7 +17,7 @@ import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
 import { createAgentFlags } from './flags.ts';
-import { countBuffersWithHeap, nodeVersionProblem } from './node-runtime.ts';
+import { nodeVersionProblem, tuneGarbageCollector } from './node-runtime.ts';
 import { ConfiguredWatches } from './watches.ts';
 
 /** How long the parts of a stopped agent may take to end. */
@@ -88,8 +88,8 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     });
     isStarting = false;
     io.onStarted?.();
-    // V8 refuses cached code, also that of Node's own modules, once a flag has changed. So the flag comes after the start.
-    if (io.inheritsProcess) countBuffersWithHeap();
+    // V8 refuses cached code, also that of Node's own modules, once a flag has changed. So the flags come after the start.
+    if (io.inheritsProcess) tuneGarbageCollector();
     io.onSignal(
       (signal) => {
         if (signal === 'SIGUSR1') io.stderr.write(running.describeMetrics());

@@ -25,19 +25,19 @@ describe('the Node that runs the agent (CVE-2026-48618, CVE-2026-48928, CVE-2026
 
 /** Returns what V8 prints on standard error, where it reports an unknown flag. */
 function stderrWith(nodeVersion: string): string {
-  const script = `const { countBuffersWithHeap } = await import(process.argv[1]); countBuffersWithHeap(process.argv[2]); console.log('done');`;
+  const script = `const { tuneGarbageCollector } = await import(process.argv[1]); tuneGarbageCollector(process.argv[2]); console.log('done');`;
   const file = join(import.meta.dirname, 'node-runtime.ts');
   const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script, file, nodeVersion], { encoding: 'utf8' });
   expect(stdout).toBe('done\n');
   return stderr;
 }
 
-describe('the V8 flag that counts buffers with the heap', () => {
-  it('is known to the V8 of the Node that runs Lictor', () => {
+describe('the flags for the garbage collector', () => {
+  it('are known to the V8 of the Node that runs Lictor', () => {
     expect(stderrWith(process.versions.node)).toBe('');
   });
 
-  it('is not set on an older Node, whose V8 would report it', () => {
+  it('leave out the one that the V8 of an older Node would report', () => {
     const unknown = spawnSync(process.execPath, ['-e', `require('node:v8').setFlagsFromString('--no-such-flag')`], { encoding: 'utf8' });
     expect(unknown.stderr).toContain('no-such-flag');
     expect(stderrWith('20.0.0')).toBe('');

@@ -17,14 +17,17 @@ export function nodeVersionProblem(version: string): string | undefined {
   return undefined;
 }
 
-/** The first major version whose V8 is known to have the flag below. V8 reports an unknown flag on standard error. */
+/** The first major version whose V8 is known to have the second flag below. V8 reports an unknown flag on standard error. */
 const FIRST_WITH_FLAG = 26;
 
 /**
- * Makes V8 count buffers together with the heap. Without the flag it collects the whole heap each time that a certain number of megabytes of
- * buffers has been allocated, even when most of them are free again. Large values are copied between buffers on their way to the log and to
- * the other servers, so those collections took half of the processor time of writes of 50 kB.
+ * Lets the heap at most double between two collections, as Go does. V8 lets it grow fourfold on a machine with much memory.
+ *
+ * Also makes V8 count buffers together with the heap. Without that it collects the whole heap each time that a certain number of
+ * megabytes of buffers has been allocated, even when most of them are free again. Large values are copied between buffers on their way to the
+ * log and to the other servers, so those collections took half of the processor time of writes of 50 kB.
  */
-export function countBuffersWithHeap(nodeVersion = process.versions.node): void {
+export function tuneGarbageCollector(nodeVersion = process.versions.node): void {
+  setFlagsFromString('--heap-growing-percent=100');
   if (Number.parseInt(nodeVersion, 10) >= FIRST_WITH_FLAG) setFlagsFromString('--external-memory-accounted-in-global-limit');
 }
