@@ -37,3 +37,16 @@ describe.skipIf(missingPrograms('prlimit').length > 0)('callers that open more c
     expect(server.output).not.toMatch(/EMFILE|too many open files/i);
   });
 });
+
+it.runIf(process.platform === 'linux')('800 callers that connect to a busy server at once all get their connection', async () => {
+  const cluster = await TestCluster.create({ servers: 1 });
+  onTestFinished(() => cluster.stop());
+  const server = await (await cluster.start()).agreed();
+  server.pause();
+  onTestFinished(() => server.resume());
+  for (const name of ['http', 'dns', 'grpc', 'server'] as const) {
+    const sockets = Array.from({ length: 800 }, () => connect(server.place.ports[name], server.place.host));
+    await expect.poll(() => sockets.filter(({ connecting }) => connecting).length, { message: name }).toBe(0);
+    for (const socket of sockets) socket.destroy();
+  }
+});

@@ -1,6 +1,6 @@
 import type { Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
-import { listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import { LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 import { MAX_PENDING, openUdp, type UdpAddress, type UdpPeer } from './udp.ts';
@@ -77,7 +77,7 @@ export class DnsListener {
       );
       server.maxConnections = MAX_TCP_CONNECTIONS;
       server.once('error', reject);
-      server.listen(listenTarget(this.#listen), () => {
+      server.listen(listenTarget(this.#listen), LISTEN_BACKLOG, () => {
         server.off('error', reject);
         server.on('error', (error) => this.#deps.logger.error('dns: tcp listener error', { error: error.message }));
         resolve(server);

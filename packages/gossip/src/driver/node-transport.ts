@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
 import { joinHostPort, messageOf } from '@lictor/base';
-import { listenTarget } from '@lictor/base/system';
+import { LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
 import { parseAddress, plainIp } from './address.ts';
@@ -107,7 +107,7 @@ export class NodeTransport implements Transport {
     this.#streams = streams;
     const tcp = createServer({ noDelay: true }, (socket) => streams.accept(socket));
     this.#tcp = tcp;
-    await listening((done, failed) => tcp.once('error', failed).listen(listenTarget({ host, port }), done));
+    await listening((done, failed) => tcp.once('error', failed).listen(listenTarget({ host, port }), LISTEN_BACKLOG, done));
     const address = tcp.address();
     if (address === null || typeof address === 'string') throw new GossipError('unreachable', 'no port');
     // After the start, an error means a failed accept, which the client also notices.

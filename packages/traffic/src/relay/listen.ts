@@ -1,5 +1,6 @@
 import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect, type ListenOptions, type Server } from 'node:net';
+import { LISTEN_BACKLOG } from '@lictor/base/system';
 import type { Logger } from '@lictor/protocol';
 
 export interface ListenAddress {
@@ -10,8 +11,6 @@ export interface ListenAddress {
   /** The permission bits of that socket's file. Default: what the process's umask leaves. */
   readonly socketMode?: number | undefined;
 }
-
-const BACKLOG = 1024;
 
 /** Resolves when the server accepts connections. Later errors are logged. @throws the error of listen(2) */
 export async function listen(server: Server, { host, port, socketPath = '', socketMode }: ListenAddress, logger: Logger): Promise<void> {
@@ -43,7 +42,7 @@ export function listenOnHandle(server: Server, handle: object, logger: Logger): 
 function bind(server: Server, address: ListenOptions | { readonly handle: object }, logger: Logger): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen(address, BACKLOG, () => {
+    server.listen(address, LISTEN_BACKLOG, () => {
       server.off('error', reject);
       server.on('error', (error) => logger.error('listener error', { error: error.message }));
       resolve();
