@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { joinHostPort, type Logger, messageOf } from '@lictor/base';
-import { LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import type { ListenAddress } from '@lictor/config';
 import { LictorError } from '@lictor/protocol';
 import { setSocketOwner } from './socket-owner.ts';
@@ -11,6 +11,7 @@ import { setSocketOwner } from './socket-owner.ts';
 export async function listenOn(server: Server, address: ListenAddress, logger: Logger): Promise<ListenAddress> {
   if ('socketPath' in address) removeStaleSocket(address.socketPath);
   server.on('connection', (socket: Socket) => takesReservedDescriptor(socket) && socket.destroy());
+  acceptInBatches(server);
   server.listen('socketPath' in address ? { path: address.socketPath } : listenTarget(address), LISTEN_BACKLOG);
   await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
   server.on('error', () => undefined);

@@ -1,5 +1,6 @@
 /// <reference types="node" preserve="true" />
 /** The production implementations of the ports. The core packages use the real clock and random source nowhere else. */
+export { acceptInBatches } from './accept-in-batches.ts';
 export { writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
 export { takesReservedDescriptor } from './descriptors.ts';

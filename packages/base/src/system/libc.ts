@@ -12,6 +12,8 @@ export interface Libc {
   close(socket: number): void;
 }
 
+const SOCK_CLOEXEC = 0x80000;
+
 type ForeignFunction = (...args: readonly unknown[]) => number | bigint;
 type Signature = { readonly arguments: readonly string[]; readonly return: string };
 
@@ -64,6 +66,23 @@ export function loadMallocTrim(): () => void {
   try {
     const { functions } = loadFfi('Calls of the allocator').dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
     return () => void functions.malloc_trim(0n);
+  } catch {
+    return () => undefined;
+  }
+}
+
+/**
+ * Returns the call that takes a waiting connection from a listening socket, and gives its descriptor. It gives undefined when none waits, for
+ * any error, and on another system than Linux.
+ */
+export function loadAccept(): (listener: number) => number | undefined {
+  if (process.platform !== 'linux') return () => undefined;
+  try {
+    const { functions } = loadFfi('Calls of accept').dlopen(null, { accept4: { arguments: ['i32', 'u64', 'u64', 'i32'], return: 'i32' } });
+    return (listener) => {
+      const descriptor = Number(functions.accept4(listener, 0n, 0n, SOCK_CLOEXEC));
+      return descriptor < 0 ? undefined : descriptor;
+    };
   } catch {
     return () => undefined;
   }

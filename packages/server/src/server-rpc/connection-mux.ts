@@ -2,7 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { takesReservedDescriptor } from '@lictor/base/system';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
-import { LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
+import { acceptInBatches, LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol';
 import { ENROLL_PREFACE } from './protocol.ts';
 import type { ServerRpcDeps } from './types.ts';
@@ -59,6 +59,7 @@ export class ConnectionMux {
       this.#server.once('error', (error) => {
         reject(new LictorError('unavailable', `listen tcp ${joinHostPort(host, port)}: ${error.message}`, { cause: error }));
       });
+      acceptInBatches(this.#server);
       this.#server.listen(listenTarget({ host, port }), LISTEN_BACKLOG, () => {
         this.#server.removeAllListeners('error');
         this.#server.on('error', (error) => this.#deps.logger.error('the RPC listener failed', { error }));
