@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { IssuedCert } from '../../packages/protocol/src/index.ts';
@@ -29,7 +29,7 @@ interface Difference {
   /** Whether the cluster uses a feature that the release does not know. It is asked through an upgraded server. */
   readonly hasNewFeature: (server: ClusterServer) => Promise<boolean>;
   /** What the release says when it finds data of a higher feature level. */
-  readonly refusal: string;
+  readonly refusal: string | RegExp;
 }
 
 /** A release with today's feature level has no difference. */
@@ -50,9 +50,16 @@ const DIFFERENCES: Readonly<Record<Release, Difference | undefined>> = {
       if (!response.ok) return false;
       return server.json(`/v1/acl/policy/${((await response.json()) as { ID: string }).ID}`, { method: 'DELETE' });
     },
-    refusal: 'the log has feature level 4, which this version of Lictor does not know',
+    refusal: 'the log has feature level 5, which this version of Lictor does not know',
   },
-  ade42bd3: undefined,
+  // From feature level 5 on, a large entry gets a file of its own.
+  ade42bd3: {
+    async hasNewFeature(server) {
+      await writeKey(server, 'large', 'x'.repeat(200_000));
+      return readdirSync(join(server.dataDir, 'raft/log')).some((name) => name.endsWith('.entries'));
+    },
+    refusal: /the raft log was written by a newer version \(format 2|the log has feature level 5, which/,
+  },
 };
 /** The newest release and one of the older ones, or all in a deep run. */
 const UPGRADED = [...sampleOf(RELEASES.slice(0, -1), 1), ...RELEASES.slice(-1)];
@@ -244,7 +251,7 @@ describe.each(UPGRADED)('a cluster of release %s that is upgraded server by serv
       await servers[2].end('SIGTERM');
       // The first release ends before it has started. Later ones start, and stop taking part when they read the log.
       await servers[2].startAs(old).catch(() => undefined);
-      await expect.poll(() => servers[2].output).toContain(difference.refusal);
+      await expect.poll(() => servers[2].output).toMatch(difference.refusal);
     }
     for (const server of cluster.servers) {
       await server.end('SIGTERM');

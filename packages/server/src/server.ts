@@ -14,7 +14,7 @@ import { type Consensus, diskStorage, memoryStorage, RaftConsensus, type RaftSto
 import type { GatewayFederation } from './federation/types.ts';
 import { type DatacenterDirectory, singleDatacenterDirectory } from './forward/datacenters.ts';
 import { COMMAND_HANDLERS } from './fsm/commands/index.ts';
-import { FEATURE_LEVEL } from './fsm/features.ts';
+import { FEATURE_LEVEL, hasFeature } from './fsm/features.ts';
 import { Fsm } from './fsm/fsm.ts';
 import { createLeader } from './leader/leader.ts';
 import { TrafficObserver } from './observed-traffic/observer.ts';
@@ -142,7 +142,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   const store = new StateStore();
   const fsm = new Fsm(store, COMMAND_HANDLERS, { clock, metrics, logger: logger.named('fsm') });
   const cluster = new Cluster(config, { ...ports, store, network, routeTo, candidates, federation });
-  const storage = createStorage(config, given, logger.named('raft'));
+  const storage = createStorage(config, given, store, logger.named('raft'));
   const { dataDir, nodeId } = config;
   const { measureDisk, memory } = given;
   const resources: ResourceMonitor = new ResourceMonitor(config.nodeName, {
@@ -255,7 +255,8 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   };
 }
 
-function createStorage({ dataDir }: ServerConfig, { storage, wrapStorage }: ServerDeps, logger: Logger): RaftStorage {
-  const chosen = storage ?? (dataDir === null ? memoryStorage() : diskStorage(dataDir, logger));
+function createStorage({ dataDir }: ServerConfig, { storage, wrapStorage }: ServerDeps, store: StateStore, logger: Logger): RaftStorage {
+  const mayUseFiles = (): boolean => hasFeature(store.plainReader(), 'entry-files');
+  const chosen = storage ?? (dataDir === null ? memoryStorage() : diskStorage(dataDir, logger, mayUseFiles));
   return wrapStorage?.(chosen) ?? chosen;
 }

@@ -2,6 +2,7 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { ADVICE, RaftError } from '../core/errors.ts';
+import { EntryFiles } from './entry-files.ts';
 import { repairFiles, type TornWrite } from './leveldb/repair.ts';
 import { findDamagedTable } from './leveldb/table-file.ts';
 import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
@@ -21,12 +22,22 @@ const IN_READS: object = { highWaterMarkBytes: READ_BYTES };
 const REMOVED_AT_ONCE = 2000;
 
 /**
- * Opens LevelDB in one folder. Its batches are atomic across a crash. `onTornWrite` is called for a write that a crash has cut off.
- *
+ * Opens LevelDB in one folder. Its batches are atomic across a crash. `onTornWrite` is called for a write that a crash has cut off. While
+ * `mayUseFiles` returns true, large entries go to files of their own in that folder, which is faster but unknown to releases before 0.3.0.
+ */
+export function levelDisk(
+  folder: string,
+  onTornWrite: (torn: TornWrite) => void = () => undefined,
+  mayUseFiles: () => boolean = () => false,
+): LogDisk {
+  return new EntryFiles(levelRecords(folder, onTornWrite), folder, mayUseFiles);
+}
+
+/**
  * After a failed sync the system may show data that is not on the disk. Each opening makes that durable, because LevelDB copies its last writes
  * into a new table and syncs it.
  */
-export function levelDisk(folder: string, onTornWrite: (torn: TornWrite) => void = () => undefined): LogDisk {
+function levelRecords(folder: string, onTornWrite: (torn: TornWrite) => void): LogDisk {
   let level: Level<Buffer, Uint8Array> | undefined;
   const opened = (): Level<Buffer, Uint8Array> => {
     if (level === undefined) throw new RaftError('stopped', 'the log is not open');

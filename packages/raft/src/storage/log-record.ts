@@ -10,6 +10,7 @@ import { newerFormat } from '../core/errors.ts';
  * replaced or removed.
  */
 const VERSION = 1;
+const REFERENCE_VERSION = 2;
 const HEADER_BYTES = 26;
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'membership'];
 
@@ -46,13 +47,42 @@ export function decodeEntry(bytes: Uint8Array): EntryRecord | undefined {
   const kind = KINDS[record.readUInt8(5)];
   if (checksum !== crc32(record.subarray(4))) return undefined;
   const version = record.readUInt8(4);
-  checkVersion(version);
+  checkVersion(version, REFERENCE_VERSION);
   if (version !== VERSION || kind === undefined) return undefined;
   const index = Number(record.readBigUInt64BE(10));
   const term = Number(record.readBigUInt64BE(18));
   if (!isCount(index) || !isCount(term)) return undefined;
   const data = record.subarray(HEADER_BYTES);
   return { entry: { index, term, kind, data }, previous: record.readUInt32BE(6), checksum };
+}
+
+/** The place of an entry's record in a file of its own. */
+export interface Reference {
+  readonly file: number;
+  readonly offset: number;
+  readonly length: number;
+}
+
+/**
+ * The format is checksum u32, version u8, zero u8, length u32, file u64, offset u64. It is as long as the header of an entry, so that earlier
+ * releases report its version and no damage.
+ */
+export function encodeReference({ file, offset, length }: Reference): Uint8Array {
+  const record = Buffer.alloc(HEADER_BYTES);
+  record.writeUInt8(REFERENCE_VERSION, 4);
+  record.writeUInt32BE(length, 6);
+  writeCount(record, file, 10);
+  writeCount(record, offset, 18);
+  record.writeUInt32BE(crc32(record.subarray(4)), 0);
+  return record;
+}
+
+/** Returns undefined for any other record, and for a damaged one. */
+export function decodeReference(bytes: Uint8Array): Reference | undefined {
+  if (bytes.length !== HEADER_BYTES || bytes[4] !== REFERENCE_VERSION) return undefined;
+  const record = Buffer.from(bytes);
+  if (record.readUInt32BE(0) !== crc32(record.subarray(4))) return undefined;
+  return { length: record.readUInt32BE(6), file: Number(record.readBigUInt64BE(10)), offset: Number(record.readBigUInt64BE(18)) };
 }
 
 /** Written with every batch. It contains the hard state and the end of the log, so that missing records at the end are detected. */
@@ -81,7 +111,7 @@ export function decodeLogState(bytes: Uint8Array): LogState | undefined {
   if (record.length < 4 || record.readUInt32BE(0) !== crc32(record.subarray(4))) return undefined;
   const fields = parseFields(record.toString('utf8', 4));
   const { version, term, vote, commit, lastIndex, lastChecksum } = fields;
-  if (isCount(version)) checkVersion(version);
+  if (isCount(version)) checkVersion(version, VERSION);
   if (version !== VERSION || !isCount(term) || !isCount(commit) || !isCount(lastIndex) || !isCount(lastChecksum)) return undefined;
   if (vote !== undefined && typeof vote !== 'string') return undefined;
   return { hardState: { term, vote, commit }, lastIndex, lastChecksum };
@@ -96,8 +126,8 @@ function parseFields(json: string): Readonly<Record<string, unknown>> {
   }
 }
 
-function checkVersion(version: number): void {
-  if (version > VERSION) throw newerFormat('the raft log', version, VERSION);
+function checkVersion(version: number, known: number): void {
+  if (version > known) throw newerFormat('the raft log', version, known);
 }
 
 function isCount(value: unknown): value is number {

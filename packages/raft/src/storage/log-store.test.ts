@@ -257,14 +257,14 @@ describe('a data directory of a newer version', () => {
   }
 
   it('is refused with both versions named, for each kind of record', async () => {
-    const message = 'was written by a newer version (format 2, this one knows 1)';
     for (const index of [0, 3]) {
+      const message = `was written by a newer version (format 3, this one knows ${index === 0 ? 1 : 2})`;
       const disk = await filled();
       const record = disk.record(index) ?? new Uint8Array();
       const newer = withVersion(record, (body) =>
         index === 0
-          ? Buffer.from(body.toString().replace('"version":1', '"version":2'))
-          : Buffer.concat([Buffer.from([2]), body.subarray(1)]),
+          ? Buffer.from(body.toString().replace('"version":1', '"version":3'))
+          : Buffer.concat([Buffer.from([3]), body.subarray(1)]),
       );
       disk.put(index, newer);
       const refused = expect(new DiskLogStore(disk).load()).rejects;

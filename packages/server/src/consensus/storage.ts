@@ -25,11 +25,14 @@ export interface RaftStorage {
   readonly dataDir?: SnapshotFiles;
 }
 
-/** Storage in `<dataDir>/raft`, with the log, `snapshots/` and files for operators where Consul has them. */
-export function diskStorage(dataDir: string, logger: Logger): RaftStorage {
+/**
+ * Storage in `<dataDir>/raft`, with the log, `snapshots/` and files for operators where Consul has them.
+ * @param mayUseFiles whether large entries may get files of their own; default: no
+ */
+export function diskStorage(dataDir: string, logger: Logger, mayUseFiles?: () => boolean): RaftStorage {
   const folder = join(dataDir, 'raft');
   return {
-    log: new DiskLogStore(levelDisk(join(folder, 'log'), (torn) => warnOfTornWrite(logger, torn))),
+    log: new DiskLogStore(levelDisk(join(folder, 'log'), (torn) => warnOfTornWrite(logger, torn), mayUseFiles)),
     snapshots: new FileSnapshotStore(systemFiles(join(folder, 'snapshots')), logger),
     files: systemFiles(folder),
     dataDir: systemFiles(dataDir),

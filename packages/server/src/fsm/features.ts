@@ -38,6 +38,8 @@ const FEATURES = {
   'consul-archives': 4,
   /** One command can write and delete the config entries that come from the primary datacenter. */
   'config-entry-replication': 4,
+  /** Servers keep large entries of their logs in files beside LevelDB, so no server may need to go back to an earlier version. */
+  'entry-files': 5,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

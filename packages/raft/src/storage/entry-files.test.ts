@@ -1,0 +1,120 @@
+import { mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Entry } from '../core/entry.ts';
+import { EntryFiles } from './entry-files.ts';
+import { levelDisk } from './level-disk.ts';
+import { DiskLogStore } from './log-store.ts';
+import { MemoryDisk } from './testing/memory-disk.ts';
+
+const LARGE = 140_000;
+const hardState = { term: 1000, vote: undefined, commit: 0 };
+
+const entry = (index: number, size = LARGE, term = 1): Entry => ({
+  index,
+  term,
+  kind: 'command',
+  data: Buffer.alloc(size, `${index}.${term} `),
+});
+const describeAll = (entries: readonly Entry[]): string[] =>
+  entries.map(({ index, term, data }) => `${index} ${term} ${Buffer.compare(data, entry(index, data.length, term).data)} ${data.length}`);
+
+async function createFolder() {
+  const folder = await mkdtemp(join(tmpdir(), 'lictor-raft-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const files = async (): Promise<string[]> => (await readdir(folder)).filter((name) => name.endsWith('.entries')).sort();
+  const open = (mayUseFiles = true) => new DiskLogStore(levelDisk(folder, undefined, () => mayUseFiles));
+  return { folder, files, open };
+}
+
+/** Writes entries 1 and 2 in one batch, and 3 in another. */
+async function fill(store: DiskLogStore): Promise<void> {
+  await store.load();
+  await store.write({ hardState, entries: [entry(1), entry(2)] });
+  await store.write({ hardState, entries: [entry(3)] });
+  await store.close();
+}
+
+describe('large entries', () => {
+  it('stay in LevelDB until files are allowed, and are read from files also when they are not', async () => {
+    const [before, after] = [await createFolder(), await createFolder()];
+    await fill(before.open(false));
+    await fill(after.open(true));
+    expect([await before.files(), await after.files()]).toEqual([[], ['1.entries', '2.entries']]);
+    expect((await stat(join(after.folder, '1.entries'))).mode & 0o077).toBe(0);
+    for (const store of [before.open(true), after.open(false)]) {
+      expect(describeAll((await store.load()).entries)).toEqual(describeAll([entry(1), entry(2), entry(3)]));
+      await store.close();
+    }
+  });
+
+  it('equal a plain list among small ones after any writes, trims and restarts, and leave no file that nothing refers to', async () => {
+    const step = fc.record({
+      what: fc.constantFrom('write', 'write', 'trim', 'clear', 'reopen'),
+      back: fc.nat(3),
+      sizes: fc.array(fc.constantFrom(10, LARGE, 2 * LARGE), { minLength: 1, maxLength: 4 }),
+    });
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      const { files, open } = await createFolder();
+      const store = open();
+      await store.load();
+      let list: Entry[] = [];
+      for (const [term, { what, back, sizes }] of [...steps, { what: 'reopen', back: 0, sizes: [] }].entries()) {
+        const last = list.at(-1)?.index ?? 0;
+        if (what === 'write') {
+          const first = Math.max(list[0]?.index ?? 1, last + 1 - back);
+          const entries = sizes.map((size, position) => entry(first + position, size, term));
+          await store.write({ hardState, entries });
+          list = [...list.filter(({ index }) => index < first), ...entries];
+        } else if (what === 'trim') {
+          await store.trim(last - back);
+          list = list.filter(({ index }) => index > last - back || index === last);
+        } else if (what === 'clear') {
+          await store.clear();
+          list = [];
+        } else {
+          await store.close();
+          expect(await files()).toHaveLength(new Set(list.filter(({ data }) => data.length >= LARGE).map((large) => large.term)).size);
+          expect(describeAll((await store.load()).entries)).toEqual(describeAll(list));
+        }
+      }
+      await store.close();
+    });
+    await fc.assert(property, { numRuns: 20 });
+  });
+
+  it.each([false, true])('keep their file exactly if a failed write of LevelDB has stored the references (%s)', async (isWritten) => {
+    const { folder, files } = await createFolder();
+    const level = new MemoryDisk();
+    const store = new DiskLogStore(new EntryFiles(level, folder, () => true));
+    await store.load();
+    Object.assign(level, { failure: new Error('EIO'), failsAfterWriting: isWritten });
+    await expect(store.write({ hardState, entries: [entry(1)] })).rejects.toThrow('EIO');
+    level.failure = undefined;
+    await store.close();
+    expect(describeAll((await store.load()).entries)).toEqual(describeAll(isWritten ? [entry(1)] : []));
+    await store.write({ hardState, entries: [entry(isWritten ? 2 : 1)] });
+    await store.close();
+    expect(await files()).toEqual(isWritten ? ['1.entries', '2.entries'] : ['2.entries']);
+  });
+
+  it.each<[string, (file: string) => Promise<void>]>([
+    ['is missing', rm],
+    ['is cut off', (file) => truncate(file, LARGE + 100)],
+    ['has a changed byte', async (file) => writeFile(file, (await readFile(file)).fill(0, LARGE + 100, LARGE + 101))],
+  ])('name their file when it %s, and the other files stay', async (_what, damage) => {
+    const { folder, files, open } = await createFolder();
+    await fill(open());
+    const file = join(folder, '1.entries');
+    await damage(file);
+    const store = open();
+    await expect(store.load()).rejects.toMatchObject({
+      code: 'corrupt',
+      message: expect.stringContaining(`${file} is damaged`) as unknown,
+    });
+    await store.close();
+    expect(await files()).toContain('2.entries');
+  });
+});
