@@ -17,3 +17,4 @@ export { isShortage } from './shortage.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, type Steps } from './steps.ts';
 export { type BucketRate, FULL_BUCKET, TokenBucket } from './token-bucket.ts';
 export { isObject, messageOf, toError } from './unknown.ts';
+export { WeakValueMap } from './weak-value-map.ts';

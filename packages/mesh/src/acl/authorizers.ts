@@ -1,3 +1,4 @@
+import { WeakValueMap } from '@lictor/base';
 import {
   type AclAccess,
   type AclObservation,
@@ -6,7 +7,6 @@ import {
   type AclSettings,
   type ResolvedToken,
 } from '@lictor/protocol';
-import { LRUCache } from 'lru-cache';
 import type { Authorizer } from './authorizer.ts';
 import { parseRules } from './parse-rules.ts';
 import { Permissions } from './permissions.ts';
@@ -21,15 +21,16 @@ export interface ResolvedAuthorizer extends Authorizer {
   readonly permissions: object;
 }
 
-/** How many parsed policies, and how many combinations of policies, are cached for other tokens. */
-const MAX_POLICIES = 8192;
-const MAX_COMBINATIONS = 4096;
-
-/** Makes authorizers. A policy is parsed once for all tokens, and tokens with the same policies share their `Permissions`. */
+/**
+ * Makes authorizers. A policy is parsed once for all tokens, and tokens with the same policies share their `Permissions`. Both are forgotten with
+ * the last authorizer that uses them.
+ */
 export class Authorizers {
   readonly #settings: Pick<AclSettings, 'defaultPolicy' | 'isLogOnly'>;
-  readonly #policies = new LRUCache<string, { readonly id: number; readonly rules: readonly PolicyRule[] }>({ max: MAX_POLICIES });
-  readonly #combinations = new LRUCache<string, Permissions>({ max: MAX_COMBINATIONS });
+  readonly #policies = new WeakValueMap<string, readonly PolicyRule[]>();
+  /** Numbers the policies, for short keys of their combinations. */
+  readonly #ids = new WeakMap<readonly PolicyRule[], number>();
+  readonly #combinations = new WeakValueMap<string, Permissions>();
   #nextId = 0;
 
   constructor(settings: Pick<AclSettings, 'defaultPolicy' | 'isLogOnly'>) {
@@ -61,9 +62,11 @@ export class Authorizers {
   }
 
   #parse(text: string): { readonly id: number; readonly rules: readonly PolicyRule[] } {
-    let policy = this.#policies.get(text);
-    if (policy === undefined) this.#policies.set(text, (policy = { id: this.#nextId++, rules: parseRules(text) }));
-    return policy;
+    let rules = this.#policies.get(text);
+    if (rules === undefined) this.#policies.set(text, (rules = parseRules(text)));
+    const id = this.#ids.get(rules) ?? this.#nextId++;
+    this.#ids.set(rules, id);
+    return { id, rules };
   }
 }
 

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { Steps } from '@lictor/base';
+import { type Steps, WeakValueMap } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
@@ -21,10 +21,7 @@ const VERSION_LENGTH = 32;
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
 export class ResourceEncoder {
   readonly #sources = new WeakMap<EncodedResource, Resource>();
-  readonly #byVersion = new Map<string, WeakRef<EncodedResource>>();
-  readonly #collected = new FinalizationRegistry<string>((version) => {
-    if (this.#byVersion.get(version)?.deref() === undefined) this.#byVersion.delete(version);
-  });
+  readonly #byVersion = new WeakValueMap<string, EncodedResource>();
 
   /**
    * Works in short steps, between which the caller can let the event loop turn.
@@ -56,16 +53,15 @@ export class ResourceEncoder {
   *#encodeOne(kind: ResourceKind, resource: Resource): Steps<EncodedResource> {
     const version = hash('sha256', kind + JSON.stringify(resource)).slice(0, VERSION_LENGTH);
     yield;
-    let encoded = this.#byVersion.get(version)?.deref();
+    let encoded = this.#byVersion.get(version);
     if (encoded === undefined) {
       const { types, routes, clusters, filters } = referencesOf(resource);
       for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
       const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
       const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
       encoded = { name: resourceName(resource), version, ...references, bytes: yield* encodeAny(kind, resource) };
-      this.#byVersion.set(version, new WeakRef(encoded));
+      this.#byVersion.set(version, encoded);
       this.#sources.set(encoded, resource);
-      this.#collected.register(encoded, version);
     }
     return encoded;
   }
