@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Entry } from '../core/entry.ts';
-import { EntryFiles } from './entry-files.ts';
+import { withEntryFiles } from './entry-files.ts';
 import { levelDisk } from './level-disk.ts';
 import { DiskLogStore } from './log-store.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
@@ -88,7 +88,7 @@ describe('large entries', () => {
   it.each([false, true])('keep their file exactly if a failed write of LevelDB has stored the references (%s)', async (isWritten) => {
     const { folder, files } = await createFolder();
     const level = new MemoryDisk();
-    const store = new DiskLogStore(new EntryFiles(level, folder, () => true));
+    const store = new DiskLogStore(withEntryFiles(level, folder, () => true));
     await store.load();
     Object.assign(level, { failure: new Error('EIO'), failsAfterWriting: isWritten });
     await expect(store.write({ hardState, entries: [entry(1)] })).rejects.toThrow('EIO');

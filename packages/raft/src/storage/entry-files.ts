@@ -1,7 +1,7 @@
 import { open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftError } from '../core/errors.ts';
-import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
+import type { LogDisk, StoredRecord } from './log-disk.ts';
 import { decodeReference, encodeReference, type Reference } from './log-record.ts';
 import { syncFolder } from './system-files.ts';
 
@@ -15,126 +15,114 @@ const SUFFIX = '.entries';
  *
  * 1. A file is durable before its references are written, and never changes. So a batch is as atomic as LevelDB makes it.
  * 2. A file is removed only after its last reference is durably gone. What a crash has left is removed after the next write.
+ *
+ * @param level its removals must be durable when they resolve
+ * @param mayWrite whether new files may be written, which earlier releases cannot read
  */
-export class EntryFiles implements LogDisk {
-  readonly #level: LogDisk;
-  readonly #folder: string;
-  readonly #mayWrite: () => boolean;
+export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => boolean): LogDisk {
   /** The number of the file of each large record. */
-  readonly #fileOf = new Map<number, number>();
+  const fileOf = new Map<number, number>();
   /** The files that may have lost their last reference. */
-  readonly #released = new Set<number>();
-  #lastFile = 0;
-  #removing = Promise.resolve();
+  const released = new Set<number>();
+  let lastFile = 0;
+  let removing = Promise.resolve();
   /** The file whose record the caller of `read` has taken last. */
-  #reading: string | undefined;
+  let reading: string | undefined;
 
-  /**
-   * @param level its removals must be durable when they resolve
-   * @param mayWrite whether new files may be written, which earlier releases cannot read
-   */
-  constructor(level: LogDisk, folder: string, mayWrite: () => boolean) {
-    this.#level = level;
-    this.#folder = folder;
-    this.#mayWrite = mayWrite;
+  const pathOf = (file: number): string => join(folder, `${file}${SUFFIX}`);
+
+  /** Writes do not wait for this. A file that cannot be removed is found again at the next opening. */
+  function remove(file: number): void {
+    removing = removing.then(() => rm(pathOf(file))).catch(() => undefined);
   }
 
-  async open(): Promise<void> {
-    await this.#level.open();
-    this.#lastFile = (await this.#list()).reduce((last, file) => Math.max(last, file), this.#lastFile);
+  function release(index: number): void {
+    const file = fileOf.get(index);
+    if (file === undefined) return;
+    fileOf.delete(index);
+    released.add(file);
   }
 
-  async *read(): AsyncIterable<readonly StoredRecord[]> {
-    this.#fileOf.clear();
-    this.#released.clear();
-    this.#reading = undefined;
-    for await (const records of this.#level.read()) {
-      let start = 0;
-      for (const [position, { index, bytes }] of records.entries()) {
-        const reference = decodeReference(bytes);
-        if (reference === undefined) continue;
-        yield records.slice(start, position);
-        start = position + 1;
-        this.#fileOf.set(index, reference.file);
-        this.#reading = this.#pathOf(reference.file);
-        yield [{ index, bytes: await readRecord(this.#reading, reference) }];
-        this.#reading = undefined;
-      }
-      yield records.slice(start);
-    }
-    for (const file of await this.#list()) this.#released.add(file);
+  function removeUnused(): void {
+    if (released.size === 0) return;
+    for (const file of fileOf.values()) released.delete(file);
+    for (const file of released) remove(file);
+    released.clear();
   }
 
-  async write({ puts, deletes }: RecordBatch): Promise<void> {
-    const large = puts.filter(isLarge);
-    const file = large.length > 0 && this.#mayWrite() ? ++this.#lastFile : undefined;
-    if (file !== undefined) await this.#writeFile(file, large);
-    await this.#level.write({ puts: file === undefined ? puts : withReferences(puts, file), deletes });
-    for (const index of deletes) this.#release(index);
-    for (const { index } of puts) this.#release(index);
-    if (file !== undefined) for (const { index } of large) this.#fileOf.set(index, file);
-    this.#removeUnused();
-  }
-
-  async removeRange(from: number, through: number): Promise<void> {
-    await this.#level.removeRange(from, through);
-    for (const index of this.#fileOf.keys()) if (index >= from && index <= through) this.#release(index);
-    this.#removeUnused();
-  }
-
-  async close(): Promise<void> {
-    await this.#removing;
-    await this.#level.close();
-  }
-
-  async locateDamage(): Promise<string> {
-    return this.#reading ?? (await this.#level.locateDamage?.()) ?? this.#folder;
-  }
-
-  async #writeFile(file: number, records: readonly StoredRecord[]): Promise<void> {
+  async function writeFile(file: number, records: readonly StoredRecord[]): Promise<void> {
     const parts = records.map(({ bytes }) => bytes);
-    const handle = await open(this.#pathOf(file), 'wx', 0o600);
+    const handle = await open(pathOf(file), 'wx', 0o600);
     try {
       const { bytesWritten } = await handle.writev(parts);
       // A write that ends early does not say why. That of the rest does.
       const isShort = bytesWritten < parts.reduce((sum, { length }) => sum + length, 0);
       if (isShort) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
-      await Promise.all([handle.sync(), syncFolder(this.#folder)]);
+      await Promise.all([handle.sync(), syncFolder(folder)]);
     } catch (thrown) {
-      this.#remove(file);
+      remove(file);
       throw thrown;
     } finally {
       await handle.close();
     }
   }
 
-  #release(index: number): void {
-    const file = this.#fileOf.get(index);
-    if (file === undefined) return;
-    this.#fileOf.delete(index);
-    this.#released.add(file);
-  }
+  return {
+    async open() {
+      await level.open();
+      lastFile = (await listFiles(folder)).reduce((last, file) => Math.max(last, file), lastFile);
+    },
 
-  #removeUnused(): void {
-    if (this.#released.size === 0) return;
-    for (const file of this.#fileOf.values()) this.#released.delete(file);
-    for (const file of this.#released) this.#remove(file);
-    this.#released.clear();
-  }
+    async *read() {
+      fileOf.clear();
+      released.clear();
+      reading = undefined;
+      for await (const records of level.read()) {
+        let start = 0;
+        for (const [position, { index, bytes }] of records.entries()) {
+          const reference = decodeReference(bytes);
+          if (reference === undefined) continue;
+          yield records.slice(start, position);
+          start = position + 1;
+          fileOf.set(index, reference.file);
+          reading = pathOf(reference.file);
+          yield [{ index, bytes: await readRecord(reading, reference) }];
+          reading = undefined;
+        }
+        yield records.slice(start);
+      }
+      for (const file of await listFiles(folder)) released.add(file);
+    },
 
-  /** Writes do not wait for this. A file that cannot be removed is found again at the next opening. */
-  #remove(file: number): void {
-    this.#removing = this.#removing.then(() => rm(this.#pathOf(file))).catch(() => undefined);
-  }
+    async write({ puts, deletes }) {
+      const large = puts.filter(isLarge);
+      const file = large.length > 0 && mayWrite() ? ++lastFile : undefined;
+      if (file !== undefined) await writeFile(file, large);
+      await level.write({ puts: file === undefined ? puts : withReferences(puts, file), deletes });
+      for (const index of deletes) release(index);
+      for (const { index } of puts) release(index);
+      if (file !== undefined) for (const { index } of large) fileOf.set(index, file);
+      removeUnused();
+    },
 
-  async #list(): Promise<readonly number[]> {
-    const names = (await readdir(this.#folder)).filter((name) => name.endsWith(SUFFIX));
-    return names.map((name) => Number(name.slice(0, -SUFFIX.length))).filter((file) => Number.isSafeInteger(file));
-  }
+    async removeRange(from, through) {
+      await level.removeRange(from, through);
+      for (const index of fileOf.keys()) if (index >= from && index <= through) release(index);
+      removeUnused();
+    },
 
-  #pathOf(file: number): string {
-    return join(this.#folder, `${file}${SUFFIX}`);
-  }
+    async close() {
+      await removing;
+      await level.close();
+    },
+
+    locateDamage: async () => reading ?? (await level.locateDamage?.()) ?? folder,
+  };
+}
+
+async function listFiles(folder: string): Promise<readonly number[]> {
+  const names = (await readdir(folder)).filter((name) => name.endsWith(SUFFIX));
+  return names.map((name) => Number(name.slice(0, -SUFFIX.length))).filter((file) => Number.isSafeInteger(file));
 }
 
 function isLarge({ bytes }: StoredRecord): boolean {

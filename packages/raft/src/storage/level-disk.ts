@@ -2,7 +2,7 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { ADVICE, RaftError } from '../core/errors.ts';
-import { EntryFiles } from './entry-files.ts';
+import { withEntryFiles } from './entry-files.ts';
 import { repairFiles, type TornWrite } from './leveldb/repair.ts';
 import { findDamagedTable } from './leveldb/table-file.ts';
 import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
@@ -30,7 +30,7 @@ export function levelDisk(
   onTornWrite: (torn: TornWrite) => void = () => undefined,
   mayUseFiles: () => boolean = () => false,
 ): LogDisk {
-  return new EntryFiles(levelRecords(folder, onTornWrite), folder, mayUseFiles);
+  return withEntryFiles(levelRecords(folder, onTornWrite), folder, mayUseFiles);
 }
 
 /**
