@@ -1,12 +1,11 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { decode, Secret, type ServerRpc } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, peeringServerName, trafficReport } from '@lictor/protocol/internal';
-import { until } from '@lictor/test-kit';
+import { aclAuthMethod, aclBindingRule, trafficReport } from '@lictor/protocol/internal';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import type { PeeringBody, PeeringCommand } from '../fsm/commands/peering.ts';
-import { readOwnIdentity } from '../peering/context.ts';
 import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';
 import { CANARY, type CanaryIds, populate } from './canary-state.ts';
+import { untilPeeringCertificate } from './peering-certificate.ts';
 import { createTestServer, type TestServer } from './server.ts';
 
 export const MANAGER = TEST_ACL_CONFIG.initialManagementToken;
@@ -62,9 +61,9 @@ export async function createGuardedServer(): Promise<GuardedServer> {
 }
 
 /** Adds a peer from which a canary service is imported, and to which one is exported. */
-async function addCanaryPeer({ consensus, peering, store }: TestServer, port: ServerRpc): Promise<void> {
+async function addCanaryPeer(server: TestServer, port: ServerRpc): Promise<void> {
   const propose = <Type extends PeeringCommand>(type: Type, body: PeeringBody<Type>) =>
-    consensus.propose({ type, version: 1, timeMs: 0, body });
+    server.consensus.propose({ type, version: 1, timeMs: 0, body });
   const id = 'peering-id';
   const offer = { Service: CANARY, Consumer: 'us', Protocol: 'tcp', Identities: [CANARY] };
   const instances = [decode(exportedInstance, { Node: { Node: CANARY }, ID: CANARY })];
@@ -78,7 +77,5 @@ async function addCanaryPeer({ consensus, peering, store }: TestServer, port: Se
   await propose('peering.import', { id, service: CANARY, offer, instances, maxSize: Number.MAX_SAFE_INTEGER });
   const Services = [{ Name: CANARY, Consumers: [{ Peer: CANARY }] }];
   await port.call('ConfigEntry.Apply', { entry: { Kind: 'exported-services', Name: 'default', Services } });
-  // The first peering makes the leader ask for a certificate in the background, whose log entries must not fall into a test.
-  const serverName = peeringServerName('dc1', readOwnIdentity(store.reader(), 'dc1').TrustDomain);
-  await until(() => peering?.secureContextFor(serverName), 'the leader has its certificate for peers');
+  await untilPeeringCertificate(server, 'dc1');
 }

@@ -4,6 +4,7 @@ import type { Peering } from '@lictor/protocol';
 import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import type { ServerConfig } from '../../config.ts';
 import { registration } from '../../testing/endpoints.ts';
+import { untilPeeringCertificate } from '../../testing/peering-certificate.ts';
 import { createTestServer, type TestServer } from '../../testing/server.ts';
 import type { PeerChannel } from '../context.ts';
 
@@ -39,6 +40,7 @@ export class TestPeers {
   async connect(acceptor: TestPeer, dialler: TestPeer): Promise<void> {
     await dialler.establish(acceptor.name, await acceptor.tokenFor(dialler.name));
     await this.until(async () => (await dialler.stateOf(acceptor.name)) === 'ACTIVE');
+    for (const { server, name } of [acceptor, dialler]) await untilPeeringCertificate(server, name);
   }
 
   /** Ends all channels, and lets no new one through until the returned function is called. */
