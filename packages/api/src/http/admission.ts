@@ -37,7 +37,12 @@ export class Admission {
     if (FIRST.test(request.target.path)) return undefined;
     // A body above the limit of its route is refused unread, so its announced length must not take all the room.
     const bodyBytes = Math.min(announcedLength(request.message) ?? CHUNKED_BYTES, WRITE_ADMISSION.sharedBytes);
-    return this.#admit(this.#writes, 'writes', request, WRITE_OVERHEAD_BYTES + bodyBytes);
+    const admitted = this.#admit(this.#writes, 'writes', request, WRITE_OVERHEAD_BYTES + bodyBytes);
+    if (!(admitted instanceof Promise) || 'body' in request.message || bodyBytes <= WRITE_ADMISSION.smallBytes) return admitted;
+    // Node would otherwise read another 64 KiB of each body that waits.
+    const { socket } = request.message;
+    socket.pause();
+    return admitted.finally(() => socket.resume());
   }
 
   /**
