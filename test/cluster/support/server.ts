@@ -5,6 +5,8 @@ import { advertisedHost, SERVER_PORTS, type ServerPlace } from './network.ts';
 
 /** The program under test. LICTOR_CLUSTER_PROGRAM names another build. */
 const PROGRAM = process.env['LICTOR_CLUSTER_PROGRAM'] ?? LICTOR;
+/** A server with gigabytes of state reads them for a minute on a busy machine. */
+const START_TIMEOUT_MS = 180_000;
 
 /** One server of a cluster, as a process that can be killed, paused and started again with its data. */
 export class ClusterServer {
@@ -64,7 +66,7 @@ export class ClusterServer {
     const [program = '', ...args] = [...this.place.prefix, build, 'agent', ...this.#args, ...this.#portFlags(), ...more];
     this.#process = new TestProcess(program, args, { cwd: this.folder, env: this.#environment });
     this.place.onStart?.(this.#process.pid);
-    await this.#process.waitFor(/agent running!/);
+    await this.#process.waitFor(/agent running!/, 0, START_TIMEOUT_MS);
   }
 
   /** Kills the process with SIGKILL. */
