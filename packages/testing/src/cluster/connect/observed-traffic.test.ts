@@ -51,6 +51,10 @@ describe('observed traffic', () => {
     for (const server of cluster.servers) {
       await server.kill();
       await server.start();
+      // Until a server has caught up, the leader answers its stale reads, and the test would go on before the server has its copy.
+      await expect
+        .poll(async () => appliedIndexOf(await cluster.leader()).then(async (index) => (await appliedIndexOf(server)) >= index))
+        .toBe(true);
       await expectKnown(server);
     }
     await expectKnown(await cluster.leader());
@@ -122,6 +126,11 @@ describe('observed traffic', () => {
 });
 
 /** A server answers a stale read from its own memory. */
+async function appliedIndexOf(server: TestAgent): Promise<number> {
+  const { Stats } = await server.client.agent.self();
+  return Number(Stats['raft']?.['applied_index']);
+}
+
 async function ownTraffic(agent: TestAgent) {
   return (await agent.client.connect.traffic({ consistency: 'stale' })).value;
 }
