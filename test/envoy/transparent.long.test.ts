@@ -73,6 +73,13 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     await expect.poll(() => web.call('db.virtual.consul:5432', '--max-time', '2')).toMatchObject({ app: 'db', from: '127.0.0.1' });
   });
 
+  it('answer a denied call themselves', async () => {
+    await network.write(defaults('vault', { Protocol: 'http' }));
+    await expect
+      .poll(() => web.run('setpriv', '--reuid=65534', 'curl', '-sm2', '-w%{http_code}', 'vault.virtual.consul'))
+      .toMatch(/^RBAC: access denied[^]*403$/);
+  });
+
   it('follow the routes of an implied upstream', async () => {
     const route = { Match: { HTTP: { PathPrefix: '/old' } }, Destination: { PrefixRewrite: '/new' } };
     await network.write({ Kind: 'service-router', Name: 'api', Routes: [route] });

@@ -174,7 +174,7 @@ export {
   MAX_TAP_RATE,
   outcomeOf,
   type ReportDelivery,
-  reportedDestinations,
+  authorizeReport,
   Tap,
   tapMarkOf,
   tappedInstanceOf,
@@ -227,11 +227,13 @@ export {
 } from './service/index.ts';
 export {
   canonicalHost,
+  findDeniedServices,
   findDestinations,
   findInterceptedAddresses,
   type InterceptedAddress,
   type InterceptedDestination,
   type Interceptor,
 } from './service/interception.ts';
+export { INTERCEPT_TAGS } from './service/transparent.ts';
 export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';

@@ -17,6 +17,8 @@ export {
   aclToken,
   aclTokenRequest,
   type AllowedUpstream,
+  type DeniedSnapshot,
+  type StrictService,
   ANONYMOUS_ACCESSOR_ID,
   ANONYMOUS_SECRET_ID,
   autopilotConfiguration,

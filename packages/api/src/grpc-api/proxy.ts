@@ -5,9 +5,8 @@ import type { Authorizer } from '@lictor/mesh';
 import {
   catalogProxyOf,
   filterText,
-  reportedDestinations,
+  authorizeReport,
   representedBy,
-  requireAccess,
   translateCheckedInstances,
   validateTrafficReport,
 } from '@lictor/mesh/internal';
@@ -117,9 +116,7 @@ async function executeQuery(call: GrpcCall, { server, config }: Deps): Promise<v
 async function reportTraffic(call: GrpcCall, { rights, traffic }: Deps): Promise<void> {
   const report = readRequest('ReportTraffic', call, MAX_REPORT_BYTES);
   validateTrafficReport(report);
-  await requireDuringCall(call, rights, (authorizer) => {
-    for (const destination of reportedDestinations(report)) requireAccess(authorizer, 'service', destination, 'write');
-  });
+  await requireDuringCall(call, rights, (authorizer) => authorizeReport(authorizer, report));
   const meter = traffic.meterOf(call.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This server takes no more traffic reports for now');
   meter.add(report);

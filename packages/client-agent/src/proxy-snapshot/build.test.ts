@@ -111,6 +111,45 @@ describe('the snapshot of a built-in sidecar in transparent mode', () => {
   });
 });
 
+describe('the denied services of a transparent sidecar', () => {
+  const strict = ['api', 'db'].map((Name) => ({ Name, IsHttp: false, VirtualIP: '240.0.0.1', ManualVirtualIPs: ['10.96.0.1'] }));
+  const deniedWith = (Config: object, services: Entries['Catalog.StrictServices'] = () => ({ value: strict })) => {
+    const proxy = { ...sidecar(), Proxy: { ...sidecar().Proxy, Mode: 'transparent', Config: { ...Config } } };
+    return valueOf(build(proxy, { 'Intention.Upstreams': () => ({ value: [{ Name: 'API' }] }), 'Catalog.StrictServices': services }))
+      .Denied;
+  };
+
+  it('are those that it may not call, with their manual virtual IPs only on request', () => {
+    expect(deniedWith({})?.Services).toEqual([{ ...strict[1], ManualVirtualIPs: [] }]);
+    expect(deniedWith({ refuse_denied_calls: true })?.Services).toEqual([strict[1]]);
+  });
+
+  it('are none with servers that do not know them', () => {
+    expect(deniedWith({}, failure('invalid-argument'))).toEqual({ Services: [], Intentions: [] });
+  });
+});
+
+describe('a service with session affinity', () => {
+  const instanceOf = (ID: string) => ({
+    Node: { Node: 'n', Address: '10.0.0.1' },
+    Service: decode(nodeService, { ID, Port: 1, Weights: { Passing: 1, Warning: 1 }, Meta: { 'k8s-session-affinity': 'ClientIP' } }),
+    Checks: [],
+  });
+  const snapshotOf = (ids: readonly string[], caller: string, last?: ProxySnapshot): ProxySnapshot =>
+    valueOf(build({ ...sidecar('db'), ID: caller }, { 'Health.ServiceNodes': () => ({ value: ids.map(instanceOf) }) }, last));
+  const endpointsIn = ({ Upstreams }: ProxySnapshot) =>
+    Object.values(Upstreams['service//db']?.Endpoints ?? {}).flatMap((all) => all.map(({ ID }) => ID));
+
+  it('gives each caller one instance, and keeps it while others come and go', () => {
+    const firsts = Array.from({ length: 40 }, (_, caller) => snapshotOf(['a', 'b', 'c'], `web-${caller}`));
+    expect(new Set(firsts.map((first) => endpointsIn(first).join()))).toEqual(new Set(['n/a', 'n/b', 'n/c']));
+    for (const [caller, first] of firsts.entries()) {
+      expect(endpointsIn(snapshotOf(['0', 'a', 'b', 'c', 'd'], `web-${caller}`, first))).toEqual(endpointsIn(first));
+      expect(endpointsIn(snapshotOf(['d'], `web-${caller}`, first))).toEqual(['n/d']);
+    }
+  });
+});
+
 describe('a later snapshot', () => {
   const first = valueOf(build(sidecar('db')));
 

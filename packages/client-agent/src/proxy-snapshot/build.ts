@@ -4,12 +4,13 @@ import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
 import { type ExposePath, type NodeService, WILDCARD } from '@lictor/protocol';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
+import { readDenied } from './denied.ts';
 import { localityOf } from './endpoints.ts';
 import { gatewayAddresses, type GatewayPart, readGateway } from './gateway.ts';
 import { type CompletedProxy, readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
 import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
-import { readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
+import { isSet, readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
 import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
@@ -47,9 +48,11 @@ export function* buildSnapshot(
   const forUpstreams = allReady({ Roots: roots, central, role: roleResult });
   if (forUpstreams.state === 'pending') return PENDING;
   const { Roots, role } = forUpstreams.value;
+  const Denied = role.kind === 'sidecar' && role.Proxy.Mode === 'transparent' ? readDenied(role, reads) : undefined;
   const upstreams = yield* readUpstreams(role.kind === 'gateway' ? role.upstreams : wantedBy(role.Proxy), {
     ...(role.kind === 'gateway' ? reads : silentReads),
     trustDomain: Roots.TrustDomain,
+    ...(role.kind === 'sidecar' && { affinityKey: own.ID }),
   });
 
   const settled = settleUpstreams(upstreams, role, last);
@@ -73,6 +76,7 @@ export function* buildSnapshot(
       ProxyDefaults,
       Upstreams,
       ...(role.kind === 'sidecar' && { Sidecar: readSidecar(role, Upstreams, exposedChecks, reads) }),
+      ...(Denied && { Denied }),
       ...(role.kind === 'gateway' && {
         Gateway: yield* reuseUnchanged(last?.Gateway, {
           ...role.snapshot,
@@ -91,13 +95,14 @@ function readRole(own: NodeService, Proxy: NodeService['Proxy'], reads: Snapshot
   return mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'sidecar', ...completed }));
 }
 
-function wantedBy({ Upstreams }: NodeService['Proxy']): readonly WantedUpstream[] {
+function wantedBy({ Upstreams, Config }: NodeService['Proxy']): readonly WantedUpstream[] {
+  const inherited = isSet(Config, 'disable_default_timeouts') && { disable_default_timeouts: true };
   return Upstreams.filter(({ DestinationName }) => DestinationName !== WILDCARD).map((upstream) => ({
     Name: upstream.DestinationName,
     Datacenter: upstream.Datacenter,
     Peer: upstream.DestinationPeer,
     IsQuery: upstream.DestinationType === 'prepared_query',
-    Config: upstream.Config ?? {},
+    Config: { ...inherited, ...upstream.Config },
     gatewayMode: upstream.MeshGateway.Mode,
   }));
 }

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import type { CheckServiceNode } from '@lictor/protocol';
 import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
@@ -5,9 +6,14 @@ import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 export interface EndpointsByHealth {
   readonly healthy: readonly MeshEndpoint[];
   readonly unhealthy: readonly MeshEndpoint[];
+  /** The instances ask that each caller stays with one of them. */
+  readonly hasAffinity?: boolean;
 }
 
 export const NO_ENDPOINTS: EndpointsByHealth = { healthy: [], unhealthy: [] };
+
+/** The meta of the instances behind a Kubernetes Service with `sessionAffinity`. */
+const AFFINITY_META = 'k8s-session-affinity';
 
 /** A list in the cache is converted once for all proxies that read it. */
 const converted = new WeakMap<readonly CheckServiceNode[], EndpointsByHealth>();
@@ -25,10 +31,18 @@ export function endpointsOf(instances: readonly CheckServiceNode[], service?: st
     const convert = (group: readonly CheckServiceNode[] = []): readonly MeshEndpoint[] =>
       group.flatMap((instance) => endpointOf(instance, service) ?? []).sort((a, b) => (a.ID < b.ID ? -1 : 1));
     const groups = Map.groupBy(instances, (instance) => isHealthy(instance, onlyPassing));
-    endpoints = { healthy: convert(groups.get(true)), unhealthy: convert(groups.get(false)) };
+    const hasAffinity = groups.get(true)?.every(({ Service }) => Service.Meta?.[AFFINITY_META] === 'ClientIP');
+    endpoints = { healthy: convert(groups.get(true)), unhealthy: convert(groups.get(false)), ...(hasAffinity && { hasAffinity }) };
     known.set(instances, endpoints);
   }
   return endpoints;
+}
+
+/** Leaves a caller one healthy endpoint: that of its last snapshot while it is healthy, or else one that its `key` chooses. */
+export function pinEndpoint({ healthy, unhealthy }: EndpointsByHealth, key: string, last: readonly MeshEndpoint[] = []): EndpointsByHealth {
+  const pinned = healthy.find(({ ID }) => last.length === 1 && ID === last[0]?.ID) ?? healthy[crc32(key) % healthy.length];
+  // Envoy would fail over while few of all endpoints are healthy.
+  return pinned === undefined ? { healthy, unhealthy } : { healthy: [pinned], unhealthy: [] };
 }
 
 export function mapEndpoints({ healthy, unhealthy }: EndpointsByHealth, edit: (endpoint: MeshEndpoint) => MeshEndpoint): EndpointsByHealth {

@@ -79,3 +79,25 @@ describe("a pod's own address", () => {
     expect(settle(claimant('web', 1, virtual(80, 'web.test')), admin)).toEqual([]);
   });
 });
+
+describe('further tagged addresses', () => {
+  const at = (Port: number, Address = CLUSTER_IP) => ({ Address, Port });
+  const web = claimant('web', 5, { TaggedAddresses: { virtual: at(80), 'sibling-1-web-admin': at(90), 'sibling-2-web-admin': at(91) } });
+
+  it('lead several ports and both IP families of a Service to one service', () => {
+    const admin = claimant('admin', 1, { ...EXTRA, TaggedAddresses: { virtual: at(90), 'virtual-2': at(91) } });
+    expect(settle(web, admin)).toEqual(['10.96.0.1 web', '10.96.0.1:90 admin', '10.96.0.1:91 admin']);
+    expect(settle(claimant('web', 1, { TaggedAddresses: { virtual: at(80), 'virtual-2': at(80, 'fd00::1') } }))).toEqual([
+      '10.96.0.1,fd00::1 web',
+    ]);
+  });
+
+  it('keep the ports of a service that is no upstream from the first service', () => {
+    expect(settle(web)).toEqual(['10.96.0.1 web', '10.96.0.1:90 service//web-admin', '10.96.0.1:91 service//web-admin']);
+  });
+
+  it("lead one port of an instance's own address to its sidecar, and none of another address", () => {
+    expect(settle(claimant('web', 1, { TaggedAddresses: { direct: at(8080, POD_IP) } }))).toEqual(['10.0.0.1:8080 web at 20001']);
+    expect(settle(claimant('web', 1, { TaggedAddresses: { direct: at(8080, '10.0.0.2') } }))).toEqual([]);
+  });
+});

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { joinHostPort } from '@lictor/base';
-import { canonicalHost } from '@lictor/mesh/internal';
-import type { CheckServiceNode, DiscoveryChain } from '@lictor/protocol';
-import { type InterceptedPort, isSameName, type SidecarSnapshot } from '@lictor/protocol/internal';
+import { canonicalHost, INTERCEPT_TAGS } from '@lictor/mesh/internal';
+import type { CheckServiceNode, DiscoveryChain, ServiceAddress } from '@lictor/protocol';
+import { type InterceptedPort, isSameName, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
 
 /** An upstream of a transparent proxy, with its instances in any state of health. */
 export interface Claimant {
@@ -21,6 +21,8 @@ interface Claim extends InterceptedPort {
 const EXTRA_PORT_META = 'k8s-extra-port';
 /** The rank of an address that the servers have assigned. A registration has its index, so the newest wins, because schedulers reuse addresses. */
 const ASSIGNED = Number.POSITIVE_INFINITY;
+/** The rank of a port that is claimed for another service. That service wins it when it is an upstream. */
+const ON_BEHALF = -1;
 const MAX_PORT = 65_535;
 
 /** Decides which upstream gets each address. A port is listed only where it leads elsewhere than the rest of its address. */
@@ -28,10 +30,11 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
   const direct = new Set(claimants.flatMap(dialedDirectly).map(addressOf));
   const manual = new Set(claimants.flatMap(({ chain }) => chain.ManualVirtualIPs ?? []).map(canonicalHost));
   const winners = new Map<string, Claim>();
-  for (const claim of claimants.flatMap((each) => [...virtualClaims(each, manual), ...directClaims(each, direct)])) {
+  const claimsOf = (each: Claimant) => [...virtualClaims(each, manual), ...directClaims(each, direct), ...portClaims(each)];
+  for (const claim of claimants.flatMap(claimsOf)) {
     if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
-    if (claim.rank > (winners.get(key)?.rank ?? -1)) winners.set(key, claim);
+    if (claim.rank > (winners.get(key)?.rank ?? Number.NEGATIVE_INFINITY)) winners.set(key, claim);
   }
   const automatic = new Set(claimants.flatMap(({ chain }) => chain.AutoVirtualIPs ?? []));
   // A further port of a Service can take a port of a manual virtual IP, but none of an automatic one.
@@ -54,9 +57,8 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
 /** @param manual the manual virtual IPs of all upstreams */
 function virtualClaims({ id: Upstream, chain, instances }: Claimant, manual: ReadonlySet<string>): readonly Claim[] {
   const assigned = new Set([...(chain.AutoVirtualIPs ?? []), ...(chain.ManualVirtualIPs ?? [])].map(canonicalHost));
-  const tagged = instances.filter(isInMesh).flatMap(({ Service }) => {
-    const virtual = Service.TaggedAddresses?.virtual;
-    if (virtual === undefined) return [];
+  const virtuals = taggedAddresses(instances).filter(({ tag }) => INTERCEPT_TAGS.isVirtual(tag));
+  const tagged = virtuals.flatMap(({ Service, address: virtual }) => {
     const Address = canonicalHost(virtual.Address);
     // The holder of a manual address may be a splitter without instances, which its callers must not bypass.
     if (manual.has(Address) && !assigned.has(Address) && !isExtraPort(Service)) return [];
@@ -82,6 +84,28 @@ function directClaims(claimant: Claimant, direct: ReadonlySet<string>): readonly
     .filter((instance) => isExtraPort(instance.Service) && direct.has(addressOf(instance)))
     .map((instance) => ({ ...claimOf(instance), Port: instance.Service.Proxy.LocalServicePort, SidecarPort: instance.Service.Port }));
   return [...first.map(claimOf), ...further.filter(({ Port, SidecarPort }) => isPort(Port) && isPort(SidecarPort))];
+}
+
+/** Returns the claims of tagged addresses to single ports: those of the instances themselves, and those of their siblings. */
+function portClaims({ id, instances }: Claimant): readonly Claim[] {
+  return taggedAddresses(instances).flatMap(({ Service, tag, address }): Claim | [] => {
+    const place = { Address: canonicalHost(address.Address), Port: address.Port };
+    const Name = INTERCEPT_TAGS.siblingOf(tag);
+    if (!isPort(place.Port)) return [];
+    if (Name !== undefined)
+      return { ...place, Upstream: upstreamId({ Name, Datacenter: '', IsQuery: false }), IsDirect: false, rank: ON_BEHALF };
+    // An instance may attract only the connections to its own address, because the caller dials its sidecar there.
+    const isOwn = tag === INTERCEPT_TAGS.direct && place.Address === canonicalHost(Service.Address) && isPort(Service.Port);
+    return isOwn ? { ...place, Upstream: id, IsDirect: true, SidecarPort: Service.Port, rank: Service.ModifyIndex } : [];
+  });
+}
+
+function taggedAddresses(instances: readonly CheckServiceNode[]) {
+  return instances
+    .filter(isInMesh)
+    .flatMap(({ Service }) =>
+      Object.entries<ServiceAddress>(Service.TaggedAddresses ?? {}).map(([tag, address]) => ({ Service, tag, address })),
+    );
 }
 
 function dialedDirectly({ chain, instances }: Claimant): readonly CheckServiceNode[] {

@@ -70,3 +70,8 @@ export function trackMissing(reads: SnapshotReads, onMissing: () => void): Snaps
 export function readEntry(kind: string, name: string, { read, token, config }: SnapshotReads): ReadResult<ConfigEntry | null> {
   return readyOrThrow(read('ConfigEntry.Get', { kind, name }, { token, datacenter: config.datacenter }));
 }
+
+/** Whether a setting of a proxy's `config` is on. HCL and annotations may have written it as text. */
+export function isSet(config: Readonly<Record<string, unknown>> | null | undefined, key: string): boolean {
+  return config?.[key] === true || config?.[key] === 'true';
+}

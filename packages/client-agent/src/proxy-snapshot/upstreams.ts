@@ -3,7 +3,7 @@ import { compileChain } from '@lictor/mesh';
 import { CLIENT_CERT_HEADER, translateCheckedInstances, wantsGateway } from '@lictor/mesh/internal';
 import type { ChainOverrides, ChainTarget, DiscoveryChain, ImportedService, PreparedQueryResult } from '@lictor/protocol';
 import { type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot } from '@lictor/protocol/internal';
-import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
+import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS, pinEndpoint } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';
 import { readMeshGateways, gatewaysFor } from './mesh-gateway.ts';
@@ -20,6 +20,8 @@ export interface WantedUpstream extends UpstreamName {
 
 interface UpstreamReads extends SnapshotReads {
   readonly trustDomain: string;
+  /** Tells this caller from the others. Without it session affinity is ignored, as for a gateway, which has many clients. */
+  readonly affinityKey?: string;
 }
 
 /** Reads the upstreams, and the services that mirror them, by `upstreamId`. */
@@ -100,8 +102,11 @@ function readEndpoints(
   target: ChainTarget,
   reads: UpstreamReads,
 ): Outcome<EndpointsByHealth> & { readonly imported?: ImportedService } {
-  if (target.Peer === undefined) return (upstream.IsQuery ? readQuery : readTarget)(target, reads);
-  return upstream.isExported === true ? { value: NO_ENDPOINTS } : readImportedTarget(target, reads);
+  if (target.Peer !== undefined) return upstream.isExported === true ? { value: NO_ENDPOINTS } : readImportedTarget(target, reads);
+  if (upstream.IsQuery) return readQuery(target, reads);
+  const outcome = readTarget(target, reads);
+  if (outcome.value?.hasAffinity !== true || reads.affinityKey === undefined) return outcome;
+  return { value: pinEndpoint(outcome.value, reads.affinityKey, reads.last?.Upstreams[upstreamId(upstream)]?.Endpoints[target.ID]) };
 }
 
 function readTarget(target: ChainTarget, reads: UpstreamReads): Outcome<EndpointsByHealth> {

@@ -5,7 +5,7 @@ export {
   instanceIdOf,
   isValidInstance,
   type ReportedInstance,
-  reportedDestinations,
+  authorizeReport,
   tappedInstanceOf,
   validateTrafficReport,
   withInstance,

@@ -1,5 +1,6 @@
 import { LictorError, type NodeService } from '@lictor/protocol';
 import type { EdgeReport, ProxySnapshot, TappedCall, TapReport, TrafficReport } from '@lictor/protocol/internal';
+import { type Authorizer, requireAccess } from '../acl/index.ts';
 import { LATENCY_BINS } from './latency.ts';
 
 export const MAX_REPORT_EDGES = 128;
@@ -59,9 +60,18 @@ export function tappedInstanceOf({ ID, Proxy }: Pick<NodeService, 'ID' | 'Proxy'
   return (Proxy.DestinationServiceID || ID).slice(0, MAX_TAP_NAME_LENGTH);
 }
 
-/** The services for which the sender of a report needs `service:write`. */
-export function reportedDestinations({ Edges, Taps = [] }: TrafficReport): readonly string[] {
-  return [...Edges, ...Taps].map(({ Destination }) => Destination);
+/**
+ * Checks that the sender of a report stands for each destination. A transparent proxy refuses denied calls itself, so the source of an edge may
+ * report denials, which it could also cause at the destination.
+ * @throws LictorError `permission-denied`
+ */
+export function authorizeReport(authorizer: Authorizer, { Edges, Taps = [] }: TrafficReport): void {
+  const ofDestination = Edges.filter((edge) => !hasOnlyDenials(edge) || !authorizer.allows('service', edge.Source, 'write'));
+  for (const { Destination } of [...ofDestination, ...Taps]) requireAccess(authorizer, 'service', Destination, 'write');
+}
+
+function hasOnlyDenials({ SourcePeer, Denied, Allowed, Audited, Errors, Latency, LastOutcome }: EdgeReport): boolean {
+  return SourcePeer === '' && LastOutcome === 'denied' && Denied > 0 && Allowed + Audited + Errors + Latency.length === 0;
 }
 
 /** @throws LictorError `invalid-argument` */

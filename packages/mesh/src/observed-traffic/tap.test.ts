@@ -4,7 +4,7 @@ import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import type { Decision } from '../intention/index.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';
-import { reportedDestinations, validateTrafficReport } from './report.ts';
+import { authorizeReport, validateTrafficReport } from './report.ts';
 import { type CallFacts, Tap } from './tap.ts';
 import { validateTapQuery } from './tap-filter.ts';
 
@@ -137,7 +137,10 @@ describe('a report of taps', () => {
       Truncated: false,
       Taps: changes.map((each) => ({ ...valid!, ...each })),
     });
-    expect(reportedDestinations(reportOf({}, { Destination: 'db' }))).toEqual(['api', 'db']);
+    const allows = (_resource: string, name: string): boolean => name === 'api';
+    const ofApi = { accessorId: 'a', allows, allowsPrefix: allows, allowsAny: () => true };
+    expect(() => authorizeReport(ofApi, reportOf({}))).not.toThrow();
+    expect(() => authorizeReport(ofApi, reportOf({}, { Destination: 'db' }))).toThrow('on "db"');
     const invalid = [
       reportOf(),
       reportOf(...Array<object>(17).fill({})),

@@ -33,6 +33,8 @@ export interface UpstreamSettings {
   readonly outliers: OutlierPolicy;
   readonly faults: Faults;
   readonly mirrorPercent: number;
+  /** A route without a timeout of its own has none. */
+  readonly disablesDefaultTimeouts?: boolean;
 }
 
 /** The default limit equals the number of connections that a listener accepts. WebSockets soon use up Envoy's default of 1,024. */
@@ -73,5 +75,6 @@ export function readUpstreamSettings({ Config, Chain }: UpstreamSnapshot, warn: 
       delayMs: either('fault_delay_ms', COUNT) ?? 0,
     },
     mirrorPercent: either('mirror_percent', PERCENT) ?? 100,
+    disablesDefaultTimeouts: local.flag('disable_default_timeouts'),
   };
 }

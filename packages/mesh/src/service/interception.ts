@@ -2,9 +2,11 @@ import { isIP, isIPv6 } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import {
   type AllowedUpstream,
+  type DeniedSnapshot,
   isSameName,
   type ProxySnapshot,
   type SidecarSnapshot,
+  type StrictService,
   upstreamId,
   type UpstreamSnapshot,
 } from '@lictor/protocol/internal';
@@ -58,6 +60,16 @@ export function findInterceptedAddresses(sidecar: SidecarSnapshot | undefined): 
   for (const { Upstream, Address, Port, SidecarPort } of sidecar?.InterceptedPorts ?? [])
     entryOf(Address).byPort.set(Port, { upstreamId: Upstream, isDirect: SidecarPort !== undefined, sidecarPort: SidecarPort });
   return found;
+}
+
+/** Returns the denied services by their virtual IPs and by their `upstreamId`s. An address of an upstream takes precedence over these. */
+export function findDeniedServices(denied: DeniedSnapshot | undefined) {
+  const services = denied?.Services ?? [];
+  const addressesOf = (service: StrictService) => [service.VirtualIP, ...service.ManualVirtualIPs].map((ip) => [ip, service] as const);
+  return {
+    byAddress: new Map(services.flatMap(addressesOf)),
+    byId: new Map(services.map((service) => [upstreamId({ Name: service.Name, Datacenter: '', IsQuery: false }), service])),
+  };
 }
 
 /** Of two destinations with the same host and port, the first counts. */

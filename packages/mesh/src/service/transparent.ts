@@ -12,3 +12,19 @@ export function destinationOf(serviceDefaults: ConfigEntry | null | undefined): 
 export function destinationServerName(address: string, service: string, datacenter: string, trustDomain: string): string {
   return `destination.${address.replaceAll(/[.:]/g, '-')}.${service}.default.${datacenter}.internal.${trustDomain}`.toLowerCase();
 }
+
+/**
+ * The tagged addresses by which a sidecar attracts the connections of transparent proxies. All but the first two are numbered, as in
+ * `virtual-2`, because a pod can be behind several Services and ports.
+ */
+export const INTERCEPT_TAGS = {
+  /** An address that leads to the service. */
+  virtual: 'virtual',
+  /** An address and port that lead to this very instance. */
+  direct: 'direct',
+  moreVirtual: (number: number): string => `virtual-${number}`,
+  /** A port of the virtual address that belongs to another service, so that it leads nowhere while the intentions deny that one. */
+  sibling: (number: number, service: string): string => `sibling-${number}-${service}`,
+  isVirtual: (tag: string): boolean => /^virtual(?:-\d+)?$/.test(tag),
+  siblingOf: (tag: string): string | undefined => /^sibling-\d+-(.+)$/.exec(tag)?.[1],
+} as const;

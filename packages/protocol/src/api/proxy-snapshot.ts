@@ -7,7 +7,7 @@ import type { GatewayService } from './gateway.ts';
 import type { AuditScope, Intention } from './intention.ts';
 import type { ImportedService, PeerTrustBundle } from './peering.ts';
 import type { NodeService } from './service.ts';
-import type { SidecarSnapshot } from './sidecar-snapshot.ts';
+import type { DeniedSnapshot, SidecarSnapshot } from './sidecar-snapshot.ts';
 import type { ProxyTapOrder } from './tap-report.ts';
 
 /** A service or a prepared query that a proxy or a program calls. An empty datacenter means the agent's own. */
@@ -47,6 +47,8 @@ export interface ProxySnapshot {
   readonly Upstreams: Readonly<Record<string, UpstreamSnapshot>>;
   readonly Gateway?: GatewaySnapshot;
   readonly Sidecar?: SidecarSnapshot;
+  /** Only a transparent proxy has it. It is no part of `Sidecar`, which changes far more often. */
+  readonly Denied?: DeniedSnapshot;
   /** The taps on the proxy's services. Absent until the first one, and empty after the last. */
   readonly Taps?: readonly ProxyTapOrder[] | undefined;
 }

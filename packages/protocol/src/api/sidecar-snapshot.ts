@@ -1,3 +1,4 @@
+import type { Intention } from './intention.ts';
 import type { ExposePath } from './service.ts';
 
 /** The part of a snapshot that only a registered sidecar needs. */
@@ -27,7 +28,7 @@ export interface InterceptedAddresses {
 }
 
 export interface InterceptedPort {
-  /** An `upstreamId`. */
+  /** An `upstreamId`. The snapshot lacks that upstream when the intentions deny it, and the port is then closed. */
   readonly Upstream: string;
   readonly Address: string;
   readonly Port: number;
@@ -47,4 +48,20 @@ export interface AllowedUpstream {
 export interface ExternalDestination {
   readonly Addresses: readonly string[];
   readonly Port: number;
+}
+
+/** A service that accepts only mutual TLS, with its virtual IPs. */
+export interface StrictService {
+  readonly Name: string;
+  readonly IsHttp: boolean;
+  readonly VirtualIP: string;
+  readonly ManualVirtualIPs: readonly string[];
+}
+
+/** What a transparent proxy needs to refuse the calls that the intentions deny, so that none of them leaves in plain text. */
+export interface DeniedSnapshot {
+  /** The services that are no upstreams. Their manual virtual IPs are listed only with `refuse_denied_calls`. */
+  readonly Services: readonly StrictService[];
+  /** The intentions that have the proxy's service as their source. */
+  readonly Intentions: readonly Intention[];
 }

@@ -51,7 +51,7 @@ import type {
   TrafficQuery,
   TrafficReport,
 } from '../api/index.ts';
-import type { AllowedUpstream } from '../api/sidecar-snapshot.ts';
+import type { AllowedUpstream, StrictService } from '../api/sidecar-snapshot.ts';
 import type { AclContract } from './acl-contract.ts';
 import type { AutoConfigContract } from './auto-config-contract.ts';
 import type { DoctorContract } from './doctor-contract.ts';
@@ -154,6 +154,8 @@ export interface RpcContract
   'Catalog.GatewayServices': Read<{ readonly gateway: string }, readonly GatewayService[]>;
   /** The virtual IP of a service in the mesh; empty for one without. */
   'Catalog.VirtualIp': Read<{ readonly service: string }, string>;
+  /** The answer does not depend on who calls these services, so proxies can share it. */
+  'Catalog.StrictServices': Read<Record<string, never>, readonly StrictService[]>;
   /** Assigns further virtual IPs, chosen by the operator, to a service. Services that had them lose them. */
   'Catalog.AssignManualIps': Write<{ readonly service: string; readonly addresses: readonly string[] }, ManualIpsReply>;
   /** The node with that IP address, or else the service with an instance at it. */

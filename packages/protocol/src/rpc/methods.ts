@@ -119,6 +119,7 @@ export const METHODS: MethodTable = {
     isRequest: guard(object({ service: string() })),
     acl: required(({ service }) => accessTo('service', 'read', service)),
   },
+  'Catalog.StrictServices': { ...READ, isRequest: guard(object({})), acl: filtered('service:read') },
   'Catalog.AssignManualIps': {
     ...WRITE,
     isRequest: guard(object({ service: string(), addresses: list(string()) })),
@@ -332,7 +333,7 @@ export const METHODS: MethodTable = {
   'Traffic.Report': {
     ...IDEMPOTENT,
     isRequest: guard(trafficReport),
-    acl: checked('service:write for the destination of each edge and tap'),
+    acl: checked('service:write for the destination of each edge and tap, or for the source of an edge with only denials'),
   },
   'Traffic.List': { ...READ, isRequest: guard(trafficQuery), acl: filtered('service:read') },
   'Tap.Read': { ...READ, isRequest: guard(tapQuery), acl: writesDestination },

@@ -3,13 +3,14 @@ import { joinHostPort } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { canonicalHost, findDestinations, findInterceptedAddresses, meshSchema } from '@lictor/mesh/internal';
 import { decode } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ProxySnapshot, StrictService } from '@lictor/protocol/internal';
 import { type HttpHandler, replyLocally } from '@lictor/traffic';
 import { NOT_TLS, peekClientHello } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
+import { DeniedCalls } from './denied-calls.ts';
 import { ImpliedUpstreams } from './implied-upstreams.ts';
 import { Outside } from './outside.ts';
 import { createRouter, type Route } from './routes.ts';
@@ -25,6 +26,7 @@ export class Dispatcher {
   readonly #log: RateLimitedLog;
   readonly #upstreams: ImpliedUpstreams;
   readonly #outside: Outside;
+  readonly #denied: DeniedCalls;
   /** The connections whose requests go each to the destination of its host. */
   readonly #byHost: HttpConnections;
   #snapshot: ProxySnapshot | undefined;
@@ -38,6 +40,7 @@ export class Dispatcher {
     this.#log = log;
     this.#upstreams = new ImpliedUpstreams(context);
     this.#outside = new Outside(context, log);
+    this.#denied = new DeniedCalls(context, log);
     this.#byHost = new HttpConnections(context.deps.clock, this.#outside.stats, () =>
       maxRequestHeaderBytes(context.snapshot?.Inbound.Config),
     );
@@ -63,6 +66,7 @@ export class Dispatcher {
     if (Mesh !== this.#snapshot?.Mesh) this.#isMeshOnly = decode(meshSchema, Mesh ?? {}).TransparentProxy.MeshDestinationsOnly;
     this.#route = createRouter(this.#addresses, destinations);
     this.#upstreams.update(snapshot, destinations);
+    this.#denied.update(snapshot.Denied);
     for (const problem of problems.difference(this.#problems)) this.#context.deps.logger.warn(problem);
     this.#problems = problems;
     this.#snapshot = snapshot;
@@ -70,6 +74,8 @@ export class Dispatcher {
 
   serve(socket: Socket, dialled: OriginalDestination): void {
     const route = this.#route(dialled);
+    const denied = this.#deniedAt(route, dialled);
+    if (denied !== undefined) return this.#denied.serve(socket, denied);
     switch (route.kind) {
       case 'upstream':
         return this.#upstreams.serve(socket, route.upstreamId);
@@ -87,6 +93,13 @@ export class Dispatcher {
   drain(): void {
     this.#upstreams.drain();
     this.#byHost.drain();
+  }
+
+  /** A listed upstream is called also when the intentions deny it, and its own sidecar then refuses. */
+  #deniedAt(route: Route, { host }: OriginalDestination): StrictService | undefined {
+    const { byAddress, byId } = this.#denied.services;
+    if (route.kind === 'outside' || route.kind === 'by-name') return byAddress.get(host);
+    return route.kind === 'upstream' && this.#snapshot?.Upstreams[route.upstreamId] === undefined ? byId.get(route.upstreamId) : undefined;
   }
 
   #inspect(socket: Socket, dialled: OriginalDestination, { tls, http }: ByName): void {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import type { OriginalDestination, ReadOriginalDestination } from '@lictor/base/system';
 import { parseConfigEntry } from '@lictor/mesh';
 import { decode, silentMetrics } from '@lictor/protocol';
@@ -9,7 +10,7 @@ import { systemRandom } from '@lictor/protocol/system';
 import { FakeClock, freePort, MemoryLogger } from '@lictor/protocol/testing';
 import { closed } from '@lictor/test-kit';
 import { upstreamOf } from '@lictor/traffic/internal';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { configFromRegistration } from '../config/from-registration.ts';
 import type { AccessRecord } from '../observe/access-log.ts';
 import { proxyStatus } from '../observe/status.ts';
@@ -131,6 +132,50 @@ describe('a connection to a virtual IP', () => {
     const { runtime, dial } = await start();
     runtime.tokenRefused('ACL not found');
     expect(await send(await dial(VIRTUAL), '/')).toMatchObject({ status: 503 });
+  });
+});
+
+describe('a connection to a service that the intentions deny', () => {
+  const DB = { host: '240.0.0.2', port: 80 };
+  const deniedAs = (IsHttp: boolean) => ({
+    Services: [{ Name: 'db', IsHttp, VirtualIP: DB.host, ManualVirtualIPs: ['127.0.0.1'] }],
+    Intentions: [],
+  });
+
+  async function startDenying(IsHttp: boolean, DefaultAllow = false) {
+    const started = await start();
+    started.update({ Denied: deniedAs(IsHttp), Inbound: { ...started.runtime.context.snapshot!.Inbound, DefaultAllow } });
+    return { ...started, count: vi.spyOn(started.runtime.context.meter, 'count') };
+  }
+
+  it('gets 403 with the reason, is counted, and then ends', async () => {
+    const { dial, count } = await startDenying(true);
+    const socket = await dial(DB);
+    socket.write('GET / HTTP/1.1\r\nhost: db\r\n\r\n');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 403[^]*RBAC: access denied: Default behavior/);
+    expect(count.mock.calls).toMatchObject([[{ verdict: 'deny', source: { name: 'web' }, destination: 'db' }, 'http']]);
+  });
+
+  it('is closed and counted without HTTP, and reaches nobody', async () => {
+    const { dial, outside, count, log } = await startDenying(false);
+    const accept = vi.fn();
+    await closed(await dial(await outside(accept)));
+    expect(count.mock.calls).toMatchObject([[{ verdict: 'deny', destination: 'db' }, 'tcp']]);
+    expect(JSON.stringify(log.lines)).toContain('the intentions deny a call');
+    expect(accept).not.toHaveBeenCalled();
+  });
+
+  it("is refused at its port of an upstream's address", async () => {
+    const { dial, update } = await startDenying(true);
+    update({ Sidecar: { ...SIDECAR, InterceptedPorts: [{ Upstream: 'service//db', Address: VIRTUAL.host, Port: 90 }] } });
+    expect(await send(await dial({ ...VIRTUAL, port: 90 }), '/')).toMatchObject({ status: 403 });
+    expect(await send(await dial(VIRTUAL), '/')).toMatchObject({ status: 200 });
+  });
+
+  it('counts as no denial while the service is allowed, but no upstream yet', async () => {
+    const { dial, count } = await startDenying(true, true);
+    expect(await send(await dial(DB), '/')).toMatchObject({ status: 503 });
+    expect(count).not.toHaveBeenCalled();
   });
 });
 

@@ -1,7 +1,8 @@
 import type { Verdict } from '@lictor/mesh';
-import { destinationOf, isAudited, matchIntentions } from '@lictor/mesh/internal';
+import { destinationOf, isAudited, isHttpLike, matchIntentions, resolveServiceConfig } from '@lictor/mesh/internal';
 import { type Intention, WILDCARD } from '@lictor/protocol';
-import { type AllowedUpstream, foldName, isSameName } from '@lictor/protocol/internal';
+import { type AllowedUpstream, foldName, type StrictService } from '@lictor/protocol/internal';
+import { formatVirtualIp } from '../fsm/catalog/virtual-ips.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { importedOffersTable } from '../state/tables/peerings.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
@@ -9,8 +10,8 @@ import { KEY_SEPARATOR, type StateReader } from '../state/types.ts';
 import { auditScopeOf } from './audit-mode.ts';
 
 /**
- * The services that `source` may call, with at least some requests. The candidates are those with a virtual IP, so instances that come and go
- * wake no query.
+ * The services that `source` may call, with at least some requests. It can be among them, because the members of a replicated store call each
+ * other. The candidates are those with a virtual IP, so instances that come and go wake no query.
  * @param intentions at least those that have `source` or the wildcard as their source
  */
 export function findAllowedUpstreams(
@@ -27,11 +28,23 @@ export function findAllowedUpstreams(
     return isAllowed || auditScopeOf(reader, name) !== undefined;
   };
   return [...reader.scan(virtualIpsTable)]
-    .filter(({ Service }) => !Service.includes(KEY_SEPARATOR) && !isSameName(Service, source) && mayCall(Service))
+    .filter(({ Service }) => !Service.includes(KEY_SEPARATOR) && mayCall(Service))
     .map(({ Service: Name }) => {
       const Destination = destinationOf(readConfigEntry(reader, 'service-defaults', Name));
       return Destination === undefined ? { Name } : { Name, Destination };
     });
+}
+
+/** Lists the services with a virtual IP that a call in plain text cannot reach. */
+export function findStrictServices(reader: StateReader): readonly StrictService[] {
+  const proxyDefaults = readConfigEntry(reader, 'proxy-defaults', 'global') ?? null;
+  const serviceDefaults = (name: string) => readConfigEntry(reader, 'service-defaults', name) ?? null;
+  return [...reader.scan(virtualIpsTable)].flatMap(({ Service: Name, Offset, ManualIps = [] }) => {
+    if (Name.includes(KEY_SEPARATOR)) return [];
+    const { mutualTlsMode, proxyConfig } = resolveServiceConfig({ service: Name, upstreams: [], proxyDefaults, serviceDefaults });
+    if (mutualTlsMode === 'permissive') return [];
+    return { Name, IsHttp: isHttpLike(String(proxyConfig.protocol)), VirtualIP: formatVirtualIp(Offset), ManualVirtualIPs: ManualIps };
+  });
 }
 
 /** Lists the imported services that are part of their peer's mesh, and so can be called through a sidecar. */

@@ -53,6 +53,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Catalog.GatewayServices': { request: { gateway: CANARY }, needs: ['service:read'] },
     'Catalog.VirtualIp': { request: { service: CANARY }, needs: ['service:read'] },
     'Catalog.AssignManualIps': { request: { service: CANARY, addresses: ['240.0.0.9'] }, needs: ['mesh:write'] },
+    'Catalog.StrictServices': { request: {}, needs: ['service:read'] },
     'Catalog.AddressOwner': { request: { address: '10.0.0.2' }, needs: INSTANCES },
     'Health.NodeChecks': { request: { node: CANARY }, needs: INSTANCES },
     'Health.ServiceChecks': { request: { service: CANARY }, needs: INSTANCES },

@@ -20,6 +20,8 @@ export interface LayerContext extends HeaderContext {
   readonly chain: DiscoveryChain;
   /** The clusters, by the key of their resolver node in the discovery chain. */
   readonly clusters: ReadonlyMap<string, Cluster>;
+  /** A route without a timeout of its own has none. */
+  readonly disablesDefaultTimeouts?: boolean | undefined;
 }
 
 type Destination = NonNullable<ServiceRoute['Destination']>;
@@ -86,7 +88,7 @@ function routeHandler(key: string, route: ServiceRoute, context: LayerContext): 
  * will.
  */
 function resolverHandler(split: Split, route: ServiceRoute, balancer: ChainLoadBalancer | undefined, context: LayerContext): HttpHandler {
-  const { chain, clock, random, warn } = context;
+  const { clock, random, warn } = context;
   const { Destination: destination = {} } = route;
   const cluster = context.clusters.get(split.NextNode);
   if (cluster === undefined) return noChain;
@@ -96,16 +98,18 @@ function resolverHandler(split: Split, route: ServiceRoute, balancer: ChainLoadB
     headers,
     rewriteLayer(route, warn),
     hashLayer(balancer, random, warn),
-    timeoutLayer(timeoutsOf(destination, chain), clock),
+    timeoutLayer(timeoutsOf(destination, context), clock),
   ];
   return stackOf(layers, forwardTo(cluster, compileRetryPolicy(destination)));
 }
 
 /** As with Envoy, a resolver's timeout counts only when no router or splitter stands before it. A negative timeout means none. */
-function timeoutsOf({ RequestTimeout = '0s', IdleTimeout = '0s' }: Destination, { Nodes, StartNode }: DiscoveryChain): Timeouts {
+function timeoutsOf({ RequestTimeout = '0s', IdleTimeout = '0s' }: Destination, context: LayerContext): Timeouts {
+  const { Nodes, StartNode } = context.chain;
+  const unset = context.disablesDefaultTimeouts === true ? Infinity : undefined;
   const start = Nodes[StartNode];
   const requestMs = start?.Type === 'resolver' ? (start.Resolver.RequestTimeout ?? 0) / NS_PER_MS : parseDuration(RequestTimeout);
-  const limit = (ms = 0): number | undefined => (ms < 0 ? Infinity : ms || undefined);
+  const limit = (ms = 0): number | undefined => (ms < 0 ? Infinity : ms || unset);
   return { requestMs: limit(requestMs), idleMs: limit(parseDuration(IdleTimeout)) };
 }
 

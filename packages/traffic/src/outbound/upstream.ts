@@ -88,8 +88,9 @@ export class ChainUpstream implements Upstream {
       if (!known.has(problem) && !problems.has(problem)) logger.warn('ignoring a setting', { problem });
       problems.add(problem);
     };
-    const context = { clock, random, environment, chain, clusters: this.#clusters.byNode, warn };
-    const settings = readUpstreamSettings(snapshot, context.warn);
+    const settings = readUpstreamSettings(snapshot, warn);
+    const { disablesDefaultTimeouts } = settings;
+    const context = { clock, random, environment, chain, clusters: this.#clusters.byNode, disablesDefaultTimeouts, warn };
     const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
     this.#clusters.update(snapshot, settings, origin);
     this.protocol = chain.Protocol;

@@ -30,9 +30,10 @@ export function addPublicListener(set: ResourceSet): void {
   if (custom !== undefined) return addCustomListener(set, custom);
   const port = config.count('bind_port') || registration.Port;
   if (port <= 0) return;
+  const unset = config.flag('disable_default_timeouts') ? 0 : undefined;
   const action = {
-    timeout: maybeDuration(config.count('local_request_timeout_ms')),
-    idle_timeout: maybeDuration(config.count('local_idle_timeout_ms')),
+    timeout: maybeDuration(config.count('local_request_timeout_ms') ?? unset),
+    idle_timeout: maybeDuration(config.count('local_idle_timeout_ms') ?? unset),
   };
   const { Service: service, Leaf: leaf, Inbound: inbound } = snapshot;
   const secured = inboundChain(set, { service, leaf, inbound, statPrefix: PUBLIC_LISTENER, cluster, action });

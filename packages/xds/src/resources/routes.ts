@@ -26,23 +26,27 @@ export function chainRoutes(upstream: EnvoyUpstream): readonly Route[] {
   if (start.Type === 'router') return start.Routes.map(({ Definition, NextNode }) => routeTo(upstream, NextNode, Definition));
   const timeoutNs = start.Type === 'resolver' ? start.Resolver.RequestTimeout : undefined;
   return [
-    { match: { prefix: '/' }, route: { ...actionOf(upstream, StartNode), timeout: maybeDuration(timeoutNs && timeoutNs / NS_PER_MS) } },
+    { match: { prefix: '/' }, route: { ...actionOf(upstream, StartNode), ...timeoutsOf(upstream, (timeoutNs ?? 0) / NS_PER_MS, 0) } },
   ];
 }
 
 function routeTo(upstream: EnvoyUpstream, nodeName: string, { Match, Destination = {} }: ServiceRoute): Route {
-  const timeout = (text: string | undefined) => maybeDuration(parseDuration(text ?? '') || undefined);
   return {
     match: routeMatch(Match?.HTTP),
     route: {
       ...actionOf(upstream, nodeName),
       prefix_rewrite: Destination.PrefixRewrite,
-      timeout: timeout(Destination.RequestTimeout),
-      idle_timeout: timeout(Destination.IdleTimeout),
+      ...timeoutsOf(upstream, parseDuration(Destination.RequestTimeout ?? ''), parseDuration(Destination.IdleTimeout ?? '')),
       retry_policy: retryPolicy(Destination),
     },
     ...headerEdits(Destination, upstream.warn),
   };
+}
+
+/** Envoy takes an absent timeout for its default, and one of 0 for none. */
+function timeoutsOf({ settings }: EnvoyUpstream, requestMs = 0, idleMs = 0): RouteAction {
+  const unset = settings.disablesDefaultTimeouts ? 0 : undefined;
+  return { timeout: maybeDuration(requestMs || unset), idle_timeout: maybeDuration(idleMs || unset) };
 }
 
 function actionOf(upstream: EnvoyUpstream, nodeName: string): RouteAction {

@@ -69,6 +69,6 @@ export function virtualIpOf(reader: StateReader, service: string): string | unde
   return held === undefined ? undefined : formatVirtualIp(held.Offset);
 }
 
-function formatVirtualIp(offset: number): string {
+export function formatVirtualIp(offset: number): string {
   return `${FIRST_OCTET + (offset >>> 24)}.${(offset >>> 16) & 0xff}.${(offset >>> 8) & 0xff}.${offset & 0xff}`;
 }

@@ -58,6 +58,27 @@ describe('Catalog.AddressOwner', () => {
   });
 });
 
+describe('Catalog.StrictServices', () => {
+  it('lists the services with their protocols and addresses, but no permissive or hidden ones', async () => {
+    const write = (entry: Record<string, unknown>) => server.call('ConfigEntry.Apply', configEntryWrites['ConfigEntry.Apply'], { entry });
+    await write({ Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true });
+    await write({ Kind: 'service-defaults', Name: 'api', Protocol: 'grpc' });
+    await write({ Kind: 'service-defaults', Name: 'db' });
+    await write({ Kind: 'service-defaults', Name: 'old', MutualTLSMode: 'permissive' });
+    await server.call('Catalog.AssignManualIps', catalogAddressWrites['Catalog.AssignManualIps'], {
+      service: 'db',
+      addresses: ['10.96.0.1'],
+    });
+    const list = (authorizer?: Authorizer) =>
+      server.read('Catalog.StrictServices', catalogAddressReads['Catalog.StrictServices'], {}, authorizer).value;
+    expect(list()).toEqual([
+      { Name: 'api', IsHttp: true, VirtualIP: '240.0.0.1', ManualVirtualIPs: [] },
+      { Name: 'db', IsHttp: false, VirtualIP: '240.0.0.2', ManualVirtualIPs: ['10.96.0.1'] },
+    ]);
+    expect(list(limited('service:db:read'))).toMatchObject([{ Name: 'db' }]);
+  });
+});
+
 describe('Catalog.VirtualIp', () => {
   const address = (service: string, authorizer?: Authorizer): string =>
     server.read('Catalog.VirtualIp', catalogAddressReads['Catalog.VirtualIp'], { service }, authorizer).value;

@@ -7,11 +7,15 @@ import { foldAddress } from '../../state/tables/keys.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { mayReadInstance } from '../../queries/acl.ts';
+import { mayReadInstance, visible } from '../../queries/acl.ts';
+import { findStrictServices } from '../../queries/allowed-upstreams.ts';
 
 const MAX_MANUAL_IPS = 8;
 
 const virtualIp: ReadEndpoint<'Catalog.VirtualIp'> = (reader, { service }) => virtualIpOf(reader, service) ?? '';
+
+const strictServices: ReadEndpoint<'Catalog.StrictServices'> = (reader, _request, context) =>
+  visible(context, findStrictServices(reader), ({ Name }) => context.authorizer.allows('service', Name, 'read'));
 
 /** Looks for nodes first, because service instances often repeat the address of their node. */
 const addressOwner: ReadEndpoint<'Catalog.AddressOwner'> = (reader, request, context) => {
@@ -30,6 +34,7 @@ const addressOwner: ReadEndpoint<'Catalog.AddressOwner'> = (reader, request, con
 
 export const catalogAddressReads = {
   'Catalog.VirtualIp': virtualIp,
+  'Catalog.StrictServices': strictServices,
   'Catalog.AddressOwner': addressOwner,
 } satisfies ReadEndpoints;
 

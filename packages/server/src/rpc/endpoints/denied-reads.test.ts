@@ -43,6 +43,7 @@ function rows(filter: string, nodeFilter: string): Rows {
     'Catalog.NodeServices': [{ node: CANARY }, { node: CANARY, ...by }],
     'Catalog.GatewayServices': [{ gateway: CANARY }],
     'Catalog.VirtualIp': [{ service: CANARY }],
+    'Catalog.StrictServices': [{}],
     'Catalog.AddressOwner': [{ address: '10.0.0.1' }],
     'Doctor.StoppedProxies': [{}],
     'Doctor.DeniedUpstreams': [{}],

@@ -256,12 +256,13 @@ describe('the upstreams that intentions imply', () => {
     await write({ Kind: 'service-defaults', Name: 'shop', Destination });
   });
 
-  it('follow the default, without the service itself and those that the token may not read', () => {
+  it('follow the default, with the service itself and without those that the token may not read', () => {
     const allows = (_resource: string, name: string): boolean => name !== 'db';
     expect(upstreams('deny')).toEqual([]);
     expect(upstreams('allow', { accessorId: 'a', allows, allowsPrefix: allows, allowsAny: () => true })).toEqual([
       { Name: 'api' },
       { Name: 'shop', Destination },
+      { Name: 'web' },
     ]);
   });
 
@@ -269,7 +270,7 @@ describe('the upstreams that intentions imply', () => {
     await upsert('web', 'api', { Action: 'deny', Audit: true });
     await write({ Kind: 'service-intentions', Name: 'db', Audit: true });
     expect(upstreams('deny')).toEqual([{ Name: 'db' }]);
-    expect(upstreams('allow')).toHaveLength(3);
+    expect(upstreams('allow')).toHaveLength(4);
   });
 
   it("follow the strongest intention, count permissions as allowing, and ignore a peer's service of the same name", async () => {

@@ -1,4 +1,4 @@
-import { reportedDestinations, requireAccess, validateTrafficReport } from '@lictor/mesh/internal';
+import { authorizeReport, validateTrafficReport } from '@lictor/mesh/internal';
 import type { ObservedTraffic } from '@lictor/protocol';
 import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadContext } from '../types.ts';
@@ -14,7 +14,7 @@ export interface TrafficOperations {
 export function createTrafficAsyncReads(traffic: TrafficOperations, taps: TapOperations) {
   const report: AsyncReadEndpoint<'Traffic.Report'> = async (request, { authorizer }) => {
     validateTrafficReport(request);
-    for (const destination of reportedDestinations(request)) requireAccess(authorizer, 'service', destination, 'write');
+    authorizeReport(authorizer, request);
     if (request.Taps === undefined) traffic.report(request);
     else taps.report(request.Taps);
     return { index: 1, value: null };

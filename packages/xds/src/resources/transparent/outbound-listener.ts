@@ -1,8 +1,15 @@
 import { isIPv6 } from 'node:net';
 import type { Steps } from '@lictor/base';
-import { DEFAULT_OUTBOUND_PORT, findInterceptedAddresses, type InterceptedAddress, type Interceptor } from '@lictor/mesh/internal';
+import {
+  DEFAULT_OUTBOUND_PORT,
+  findDeniedServices,
+  findInterceptedAddresses,
+  type InterceptedAddress,
+  type Interceptor,
+} from '@lictor/mesh/internal';
+import type { StrictService } from '@lictor/protocol/internal';
 import { type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
-import { addListener, tcpProxy } from '../listeners.ts';
+import { addListener, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { outboundTls } from '../tls.ts';
@@ -25,11 +32,18 @@ export function* addOutboundListener(set: ResourceSet): Steps {
   const addresses = findInterceptedAddresses(set.snapshot.Sidecar);
   const mesh = yield* meshChoices(set, chains, addresses);
   const destination = chooseDestination(set, chains, destinations, passthrough);
+  const denied = findDeniedServices(set.snapshot.Denied);
+  const refuse = refusals(set, chains);
+  const choiceOf = (interceptor: Interceptor) => mesh.get(chainNameOf(interceptor)) ?? refuse(denied.byId.get(interceptor.upstreamId));
   const cases = [...addresses].map(([address, { byPort, otherwise }]): ChainCase => {
-    const ports = [...byPort].map(([port, interceptor]): ChainCase => [String(port), mesh.get(chainNameOf(interceptor))]);
-    return [address, chooseBy('DestinationPort', ports, otherwise === undefined ? destination : mesh.get(chainNameOf(otherwise)))];
+    const ports = [...byPort].map(([port, interceptor]): ChainCase => [String(port), choiceOf(interceptor)]);
+    const rest = denied.byAddress.has(address) ? refuse(denied.byAddress.get(address)) : destination;
+    return [address, chooseBy('DestinationPort', ports, otherwise === undefined ? rest : choiceOf(otherwise))];
   });
-  const choice = chooseBy('DestinationIP', [...loops, ...cases], destination);
+  const closed = [...denied.byAddress]
+    .filter(([address]) => !destinations.some(({ host }) => host === address))
+    .map(([address, service]): ChainCase => [address, refuse(service)]);
+  const choice = chooseBy('DestinationIP', [...loops, ...cases, ...closed], destination);
   const port = Proxy.TransparentProxy.OutboundListenerPort || DEFAULT_OUTBOUND_PORT;
   addListener(set, 'outbound_listener', socketAddress('127.0.0.1', port), {
     traffic_direction: 'OUTBOUND',
@@ -43,6 +57,22 @@ export function* addOutboundListener(set: ResourceSet): Steps {
     default_filter_chain:
       passthrough === undefined ? undefined : { name: '~outside', filters: [tcpProxy(set, `upstream.${passthrough}`, passthrough)] },
   });
+}
+
+/** Returns the function that chooses the chain for a denied service. All share two chains, so a large mesh adds little to each listener. */
+function refusals(set: ResourceSet, chains: NamedChains): (service: StrictService | undefined) => ChainChoice {
+  let http: ChainChoice | undefined;
+  const addHttp = (): ChainChoice => {
+    const direct_response = { status: 403, body: { inline_string: 'RBAC: access denied' } };
+    const route_config = forAllHosts('denied', [{ match: { prefix: '/' }, direct_response }]);
+    // The application's next request needs a new connection, which an intention may allow by then.
+    const common_http_protocol_options = { max_requests_per_connection: 1 };
+    return chains.add(
+      '~denied-http',
+      httpManager(set, 'http', { stat_prefix: 'upstream.denied', route_config, common_http_protocol_options }),
+    );
+  };
+  return (service) => (service?.IsHttp === true ? (http ??= addHttp()) : chains.add('~denied'));
 }
 
 function addOutsideCluster(set: ResourceSet): string {

@@ -1,4 +1,4 @@
-import { reportedDestinations, requireAccess, validateTrafficReport, withInstance } from '@lictor/mesh/internal';
+import { authorizeReport, validateTrafficReport, withInstance } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { trafficReport } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
@@ -21,9 +21,7 @@ export const agentTrafficRoutes = [
 async function takeReport(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const report = await readJsonBody(request, trafficReport, { limitBytes: MAX_BODY_BYTES, allowUnknownKeys: true });
   validateTrafficReport(report);
-  await withPermissions(request, deps, (authorizer) => {
-    for (const destination of reportedDestinations(report)) requireAccess(authorizer, 'service', destination, 'write');
-  });
+  await withPermissions(request, deps, (authorizer) => authorizeReport(authorizer, report));
   const meter = deps.traffic?.meterOf(request.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This agent takes no more traffic reports for now');
   meter.add(withInstance(report, { Node: request.config.nodeName }));
