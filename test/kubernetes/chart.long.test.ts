@@ -19,6 +19,7 @@ import {
 import { createAuthority } from '../../packages/kubernetes/src/certificates/authority.ts';
 import { renewServerCertificate } from '../../packages/kubernetes/src/certificates/renewal.ts';
 import { encodeData, mustGetSecret, mustGetText } from '../../packages/kubernetes/src/certificates/secrets.ts';
+import { withInstalledVersion } from '../../packages/kubernetes/src/common/compatibility.ts';
 import { GROUP, releaseLabels } from '../../packages/kubernetes/src/common/names.ts';
 import { cleanUp, isUninstalling, settingsSchema, setUp } from '../../packages/kubernetes/src/index.ts';
 import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
@@ -75,7 +76,7 @@ async function render(values: object = {}): Promise<Manifest[]> {
 }
 
 function find(objects: readonly Manifest[], kind: string, name: string): Manifest | undefined {
-  return objects.find((object) => object.kind === kind && object.metadata.name === `lictor-${name}`);
+  return objects.find((object) => object.kind === kind && object.metadata.name.replace(/-[\da-f]{8}$/, '') === `lictor-${name}`);
 }
 
 function grantsOf(rules: readonly Rule[] = []): string[] {
@@ -138,6 +139,15 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       const careless = JSON.parse(JSON.stringify(find(defaults, 'Job', 'setup')).replace('"runAsNonRoot":true,', '')) as object;
       await expect.poll(async () => (await tryOut([careless])).stderr, POLL).toContain('would violate PodSecurity');
       for (const objects of [defaults, everything, nothing]) expect(await tryOut(objects)).toMatchObject({ code: 0, stderr: '' });
+    });
+
+    it('can be applied by kubectl, and again with other values', async () => {
+      const namespace = await rig.namespace();
+      for (const objects of [defaults, await render({ global: { image: 'lictor:next', logLevel: 'debug' } })]) {
+        const local = objects.filter(({ metadata }) => metadata.namespace === 'lictor');
+        const moved = local.map((object) => ({ ...object, metadata: { ...object.metadata, namespace } }));
+        expect(await kubectl('apply -f -', moved)).toMatchObject({ code: 0, stderr: '' });
+      }
     });
 
     it('is secure by default, and has no secret in it', () => {
@@ -234,6 +244,19 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       expect(server?.data?.['ca.crt']).toBe(authority?.data?.['tls.crt']);
       await setUp({ ...context, settings: settingsWith({ release: { namespace }, global: { datacenter: 'other' } }) });
       expect((await rig.kube.list(SECRETS, { namespace })).items).toEqual(first);
+    });
+
+    it('notes the version that has installed a release, which an upgrade keeps', async () => {
+      const context = await contextOf('controller');
+      const { namespace } = context.settings.release;
+      const versionWith = async (compatibilityVersion: string): Promise<string> => {
+        await setUp({ ...context, kube: rig.kube });
+        const settings = settingsWith({ release: { namespace }, connectInject: { compatibilityVersion } });
+        return (await withInstalledVersion(settings, context.kube)).connectInject.compatibilityVersion;
+      };
+      expect(await versionWith('')).toBe('0.3');
+      await rig.kube.patch(SECRETS, { namespace, name: 'lictor-ca' }, { metadata: { annotations: null } });
+      expect([await versionWith(''), await versionWith('0.3')]).toEqual(['0.2', '0.3']);
     });
 
     it("uses the user's Secrets, and names one that it cannot use", async () => {

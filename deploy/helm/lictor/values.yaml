@@ -147,6 +147,8 @@ connectInject:
   default: false
   # The sidecar of pods that name none: builtin or envoy.
   proxy: builtin
+  # The version whose defaults new pods get: "0.2" or "0.3". Default: the one that has installed the release, so that an upgrade changes none.
+  compatibilityVersion: ""
   # What happens when two namespaces use one service name. "refuse" keeps the pods of the second out of the mesh, "share" makes them one
   # service, and "prefix" names every service NAMESPACE-NAME.
   sameName: refuse

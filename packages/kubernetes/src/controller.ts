@@ -5,6 +5,7 @@ import { Informers } from './api/informer.ts';
 import { contend } from './api/lease.ts';
 import { renewServerCertificate } from './certificates/renewal.ts';
 import type { AdmissionHandler } from './common/admission.ts';
+import { withInstalledVersion } from './common/compatibility.ts';
 import type { ControllerContext, LeaderTask } from './common/context.ts';
 import { namesOf } from './common/names.ts';
 import type { Settings } from './common/settings.ts';
@@ -47,7 +48,8 @@ function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
  * Runs one replica of the controller until the signal aborts. Every replica serves the webhooks, and the one that holds the lease reconciles.
  * @throws Error when a part has failed for good
  */
-export async function runController(deps: ControllerDeps): Promise<void> {
+export async function runController(given: ControllerDeps): Promise<void> {
+  const deps = { ...given, settings: await withInstalledVersion(given.settings, given.kube) };
   const { settings, identity } = deps;
   const failed = new AbortController();
   const replica = contextUntil(AbortSignal.any([deps.signal, failed.signal]), deps);

@@ -1,5 +1,5 @@
 import { isObject } from '../../../packages/base/src/index.ts';
-import { settingsSchema } from '../../../packages/kubernetes/src/common/settings.ts';
+import { COMPATIBILITY_VERSIONS, settingsSchema } from '../../../packages/kubernetes/src/common/settings.ts';
 import { schema } from '../../../packages/protocol/src/index.ts';
 
 // This file derives values.schema.json from the defaults in values.yaml and from the controller's settings.
@@ -27,6 +27,8 @@ const FORMS: readonly (readonly [RegExp, JsonSchema])[] = [
   [/^global\.datacenter$/, { type: 'string', pattern: '^[a-z0-9][-_a-z0-9]*$' }],
   [/^global\.imagePullPolicy$/, { enum: ['Always', 'IfNotPresent', 'Never'] }],
   [/^global\.imagePullSecrets$/, { type: ['array', 'null'], items: closed({ name: { type: 'string' } }, ['name']) }],
+  // An upgrade with `--reuse-values` lacks the values that are newer than the release.
+  [/\.compatibilityVersion$/, { type: ['string', 'null'], enum: ['', ...COMPATIBILITY_VERSIONS, null] }],
   [/^(server|connectInject)\.replicas$/, { type: 'integer', minimum: 1 }],
   [
     /\.extraVolumes$/,

@@ -147,7 +147,20 @@ inject:
         - list
         - watch
         - patch
-  namespace: []
+    - apiGroups:
+        - ""
+      resources:
+        - limitranges
+        - resourcequotas
+      verbs:
+        - list
+  namespace:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - get
 install.setup:
   cluster: []
   namespace:
@@ -223,6 +236,7 @@ install.cleanup:
       resources:
         - jobs
       verbs:
+        - list
         - delete
 install.reviewer:
   cluster:

@@ -9,7 +9,9 @@ the release's record, and `helm template` gives the same output each time.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "lictor.metadata" (list $ $command $command) | nindent 2 }}
+  {{- /* A Job cannot be changed, so `kubectl apply` needs another one for other values. */}}
+  {{- $digest := list $.Values $.Chart.Version | toJson | sha256sum | trunc 8 }}
+  {{- include "lictor.metadata" (list $ (printf "%s-%s" $command $digest) $command) | nindent 2 }}
   annotations:
     {{- toYaml $hook | nindent 4 }}
     helm.sh/hook-output-log-policy: hook-failed

@@ -3,10 +3,12 @@ import type {
   V1Deployment,
   V1EndpointSlice,
   V1Lease,
+  V1LimitRange,
   V1Namespace,
   V1Node,
   V1ObjectMeta,
   V1Pod,
+  V1ResourceQuota,
   V1Secret,
   V1Service,
   V1ServiceAccount,
@@ -71,6 +73,8 @@ export type KubeSecret = Stored<V1Secret>;
 export type KubeEvent = Stored<CoreV1Event>;
 export type Deployment = Stored<V1Deployment>;
 export type EndpointSlice = Stored<V1EndpointSlice>;
+export type LimitRange = Stored<V1LimitRange>;
+export type ResourceQuota = Stored<V1ResourceQuota>;
 export type Lease = Stored<V1Lease>;
 
 export const PODS = resourceType<Pod>('v1', 'Pod');
@@ -79,6 +83,8 @@ export const SERVICE_ACCOUNTS = resourceType<ServiceAccount>('v1', 'ServiceAccou
 export const NAMESPACES = resourceType<Namespace>('v1', 'Namespace');
 export const NODES = resourceType<KubeNode>('v1', 'Node');
 export const SECRETS = resourceType<KubeSecret>('v1', 'Secret');
+export const LIMIT_RANGES = resourceType<LimitRange>('v1', 'LimitRange');
+export const RESOURCE_QUOTAS = resourceType<ResourceQuota>('v1', 'ResourceQuota');
 export const EVENTS = resourceType<KubeEvent>('v1', 'Event');
 export const DEPLOYMENTS = resourceType<Deployment>('apps/v1', 'Deployment');
 export const ENDPOINT_SLICES = resourceType<EndpointSlice>('discovery.k8s.io/v1', 'EndpointSlice');

@@ -80,11 +80,12 @@ describe('the annotations of a pod', () => {
 
   it("merge the metrics of the service's port, unless they name another", () => {
     const merged = (more: Record<string, string>) => optionsOf({ 'enable-metrics': 'true', 'enable-metrics-merging': 'true', ...more });
-    expect(merged({}).metrics).toMatchObject({ scrapePort: 20_200, merged: { serviceUrl: 'http://127.0.0.1:8080/metrics' } });
-    expect(merged({ 'connect-service-port': '81' }).metrics?.merged?.serviceUrl).toBe('http://127.0.0.1:81/metrics');
-    expect(merged({ 'service-metrics-port': '82', 'service-metrics-path': '/m' }).metrics?.merged?.serviceUrl).toBe(
-      'http://127.0.0.1:82/m',
-    );
+    expect(merged({}).metrics).toMatchObject({ scrapePort: 20_200, merged: { servicePort: 8080, servicePath: '/metrics' } });
+    expect(merged({ 'connect-service-port': '81' }).metrics?.merged).toMatchObject({ servicePort: 81, servicePath: '/metrics' });
+    expect(merged({ 'service-metrics-port': '82', 'service-metrics-path': '/m' }).metrics?.merged).toMatchObject({
+      servicePort: 82,
+      servicePath: '/m',
+    });
   });
 
   it("split Envoy's arguments as a shell does", () => {

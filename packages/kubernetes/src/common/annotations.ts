@@ -5,12 +5,14 @@ import type { Json, Namespace } from '../api/resources.ts';
 import { AnnotationReader, annotationField, type PodDraft } from './annotation-reader.ts';
 import { upstreamsOf } from './annotation-upstreams.ts';
 import * as value from './annotation-values.ts';
-import { DATAPLANE } from './names.ts';
-import type { Settings } from './settings.ts';
+import { type CompatibilityVersion, CURRENT_VERSION, FIRST_VERSION } from './compatibility.ts';
+import { DATAPLANE, GROUP } from './names.ts';
+import { COMPATIBILITY_VERSIONS, type Settings } from './settings.ts';
 
 /** The annotations that `parsePodOptions` reads, without their prefix and without `service-meta-KEY`. */
 export const POD_ANNOTATIONS = [
   'proxy',
+  'compatibility-version',
   'connect-service',
   'connect-service-port',
   'kubernetes-service',
@@ -63,6 +65,7 @@ const MAX_USER_ID = 2 ** 32 - 2;
 /** What the annotations of a pod ask for, with all defaults applied. */
 export interface PodOptions extends ServiceOptions {
   readonly proxy: Settings['connectInject']['proxy'];
+  readonly compatibilityVersion: CompatibilityVersion;
   /** Undefined without a transparent proxy. */
   readonly transparent: TransparentOptions | undefined;
   /** Undefined when the sidecar serves no metrics. */
@@ -102,7 +105,7 @@ export interface MetricsOptions {
   readonly scrapePort: number;
   readonly scrapePath: string;
   /** Where the application's own metrics are, when they are added to the page. */
-  readonly merged: { readonly port: number; readonly serviceUrl: string } | undefined;
+  readonly merged: { readonly port: number; readonly servicePort: number; readonly servicePath: string } | undefined;
   /** Paths in the sidecar, when it serves the page with TLS. */
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
 }
@@ -136,14 +139,30 @@ type Reader = AnnotationReader<PodAnnotation>;
 export function parsePodOptions(pod: PodDraft, settings: Settings, namespace?: Namespace): ParsedPodOptions {
   const reader: Reader = new AnnotationReader(pod, namespace);
   const service = readService(reader, pod, settings);
+  const byDefault = namespace === undefined ? FIRST_VERSION : settings.connectInject.compatibilityVersion || CURRENT_VERSION;
+  const compatibilityVersion = reader.readInherited('compatibility-version', value.oneOf(...COMPATIBILITY_VERSIONS)) ?? byDefault;
+  const transparent = readTransparent(reader, pod, settings);
+  const own = readOwnMetrics(pod, service.servicePorts[0]);
+  // A transparent proxy would refuse Prometheus, which has no certificate of the mesh.
+  const isCutOff =
+    compatibilityVersion !== '0.2' && own.isScraped && transparent !== undefined && !isExcludedInbound(transparent, own.port);
   const options = {
     ...service,
+    compatibilityVersion,
     proxy: reader.read('proxy', value.oneOf('builtin', 'envoy')) ?? settings.connectInject.proxy,
-    transparent: readTransparent(reader, pod, settings),
-    metrics: readMetrics(reader, pod, settings, service.servicePorts[0]),
+    transparent,
+    metrics: readMetrics(reader, pod, settings, own, isCutOff),
     sidecar: readSidecar(reader, pod, settings),
   };
   return { options, problems: reader.problems };
+}
+
+/** Whether callers reach a port of the application without passing its transparent proxy. */
+export function isExcludedInbound({ excludedInboundPorts }: TransparentOptions, port = 0): boolean {
+  return excludedInboundPorts.some((range) => {
+    const [first = 0, last = first] = range.split(':').map(Number);
+    return port >= first && port <= last;
+  });
 }
 
 function readService(reader: Reader, pod: PodDraft, { global }: Settings): ServiceOptions {
@@ -203,23 +222,49 @@ function readTransparent(reader: Reader, pod: PodDraft, { connectInject, dns }: 
   };
 }
 
-function readMetrics(reader: Reader, pod: PodDraft, settings: Settings, servicePort: number | undefined): MetricsOptions | undefined {
-  const defaults = settings.connectInject.metrics;
-  if (!(reader.read('enable-metrics', value.flag) ?? defaults.defaultEnabled)) return undefined;
-  const isMerged = reader.read('enable-metrics-merging', value.flag) ?? defaults.defaultEnableMerging;
+/** Where the application serves its own metrics, unless annotations of Lictor say otherwise. */
+interface OwnMetrics {
+  /** The pod asks Prometheus to scrape it by plain HTTP. */
+  readonly isScraped: boolean;
+  readonly port: number | undefined;
+  readonly path: string;
+}
+
+/** In a pod that has been injected with metrics before, Prometheus' annotations lead to the sidecar. */
+function readOwnMetrics({ metadata: { annotations = {} }, spec }: PodDraft, servicePort: number | undefined): OwnMetrics {
+  const [scrape, scheme = 'http', port = '', path = ''] = ['scrape', 'scheme', 'port', 'path'].map(
+    (key) => annotations[`prometheus.io/${key}`],
+  );
+  const isScraped = scrape === 'true' && scheme === 'http' && port !== annotations[`${GROUP}/prometheus-scrape-port`];
+  const named = isScraped && /^\d{1,5}$/.test(port) && Number(port) <= 65_535 ? Number(port) : undefined;
   return {
-    scrapePort: reader.read('prometheus-scrape-port', value.portOf(pod, FIRST_UNPRIVILEGED_PORT)) ?? defaults.defaultPrometheusScrapePort,
+    isScraped,
+    port: named ?? servicePort ?? spec?.containers[0]?.ports?.[0]?.containerPort,
+    path: isScraped && /^\/\S*$/.test(path) ? path : '/metrics',
+  };
+}
+
+function readMetrics(reader: Reader, pod: PodDraft, settings: Settings, own: OwnMetrics, isCutOff: boolean): MetricsOptions | undefined {
+  const defaults = settings.connectInject.metrics;
+  if (!(reader.read('enable-metrics', value.flag) ?? (defaults.defaultEnabled || isCutOff))) return undefined;
+  const scrapePort =
+    reader.read('prometheus-scrape-port', value.portOf(pod, FIRST_UNPRIVILEGED_PORT)) ?? defaults.defaultPrometheusScrapePort;
+  const isMerged = reader.read('enable-metrics-merging', value.flag) ?? (defaults.defaultEnableMerging || own.isScraped);
+  const merged = isMerged ? readMerged(reader, pod, own) : undefined;
+  return {
+    scrapePort,
     scrapePath: reader.read('prometheus-scrape-path', value.urlPath) ?? defaults.defaultPrometheusScrapePath,
-    merged: isMerged ? readMerged(reader, pod, servicePort) : undefined,
+    // A pod may have pointed Prometheus to the sidecar by itself, and the sidecar must not scrape its own page.
+    merged: merged?.servicePort === scrapePort ? undefined : merged,
     tls: readMetricsTls(reader),
   };
 }
 
-function readMerged(reader: Reader, pod: PodDraft, servicePort: number | undefined): MetricsOptions['merged'] {
-  const from = reader.read('service-metrics-port', value.portOf(pod)) ?? servicePort ?? pod.spec?.containers[0]?.ports?.[0]?.containerPort;
-  const path = reader.read('service-metrics-path', value.urlPath) ?? '/metrics';
+function readMerged(reader: Reader, pod: PodDraft, own: OwnMetrics): MetricsOptions['merged'] {
+  const servicePort = reader.read('service-metrics-port', value.portOf(pod)) ?? own.port;
+  const servicePath = reader.read('service-metrics-path', value.urlPath) ?? own.path;
   const port = reader.read('merged-metrics-port', value.portOf(pod, FIRST_UNPRIVILEGED_PORT)) ?? MERGED_METRICS_PORT;
-  return from ? { port, serviceUrl: `http://127.0.0.1:${from}${path}` } : undefined;
+  return servicePort ? { port, servicePort, servicePath } : undefined;
 }
 
 function readMetricsTls(reader: Reader): MetricsOptions['tls'] {

@@ -2,6 +2,9 @@ import { schema } from '@lictor/protocol';
 
 const { boolean, integer, list, object, oneOf, record, string } = schema;
 
+/** The releases whose defaults a pod can have, the oldest first. */
+export const COMPATIBILITY_VERSIONS = ['0.2', '0.3'] as const;
+
 /** Quantities by resource, such as `{ cpu: '100m' }`. */
 const resources = object({ requests: record(string()), limits: record(string()) });
 
@@ -42,6 +45,7 @@ const connectInject = object({
   enabled: boolean(),
   default: boolean(),
   proxy: oneOf('builtin', 'envoy'),
+  compatibilityVersion: oneOf('', ...COMPATIBILITY_VERSIONS),
   sameName: oneOf('refuse', 'share', 'prefix'),
   k8sAllowNamespaces: list(string()),
   k8sDenyNamespaces: list(string()),

@@ -113,7 +113,12 @@ function dnsFlags({ global }: Settings): string[] {
 function metricsFlags({ scrapePath, merged, tls }: MetricsOptions): string[] {
   return [
     `-telemetry-prom-scrape-path=${scrapePath}`,
-    ...(merged ? [`-telemetry-prom-merge-port=${merged.port}`, `-telemetry-prom-service-metrics-url=${merged.serviceUrl}`] : []),
+    ...(merged
+      ? [
+          `-telemetry-prom-merge-port=${merged.port}`,
+          `-telemetry-prom-service-metrics-url=http://127.0.0.1:${merged.servicePort}${merged.servicePath}`,
+        ]
+      : []),
     ...(tls
       ? [`-telemetry-prom-ca-certs-path=${tls.ca}`, `-telemetry-prom-cert-file=${tls.cert}`, `-telemetry-prom-key-file=${tls.key}`]
       : []),

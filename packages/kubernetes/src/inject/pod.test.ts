@@ -301,3 +301,39 @@ describe('a pod that will not do what it says', () => {
     expect(inject(asking({ 'transparent-proxy-exclude-inbound-ports': '8000:8100' }, preStop)).warnings).toEqual([]);
   });
 });
+
+describe('the compatibility version of a pod', () => {
+  const KEY = 'consul.hashicorp.com/compatibility-version';
+  const OLD = { connectInject: { compatibilityVersion: '0.2' } };
+
+  it('is that of its annotation, its namespace or its release, and is written down', () => {
+    const current = { 'compatibility-version': '0.3' };
+    const injected = [inject(asking(), OLD), inject(asking(), OLD, namespaceWith(current)), inject(asking(current), OLD)];
+    expect(injected.map(({ metadata }) => metadata.annotations?.[KEY])).toEqual(['0.2', '0.3', '0.3']);
+  });
+});
+
+describe('a pod that Prometheus scrapes', () => {
+  const scraped = (own: Record<string, string> = {}, more: Record<string, string> = {}): PodDraft => {
+    const { metadata, spec } = asking(own);
+    const annotations = { 'prometheus.io/scrape': 'true', 'prometheus.io/port': '9100', 'prometheus.io/path': '/stats', ...more };
+    return { metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } }, spec };
+  };
+
+  it("has its metrics on the sidecar's page, also after a second injection", () => {
+    const { pod, sidecar, metadata, warnings } = inject(scraped());
+    expect(sidecar?.args).toContain('-telemetry-prom-service-metrics-url=http://127.0.0.1:9100/stats');
+    expect(metadata.annotations).toMatchObject({ 'prometheus.io/port': '20200', 'prometheus.io/path': '/metrics' });
+    expect([inject(pod).pod, warnings]).toEqual([pod, []]);
+  });
+
+  it.each([
+    [{ 'transparent-proxy': 'false' }, {}],
+    [{ 'transparent-proxy-exclude-inbound-ports': '9100' }, {}],
+    [{ 'enable-metrics': 'false' }, {}],
+    [{ 'compatibility-version': '0.2' }, {}],
+    [{}, { 'prometheus.io/scheme': 'https' }],
+  ])('keeps its annotations with %j %j', (own, more) => {
+    expect(inject(scraped(own, more)).metadata.annotations).toMatchObject({ 'prometheus.io/port': '9100' });
+  });
+});

@@ -2,6 +2,7 @@ import type { Namespace } from '../api/resources.ts';
 import type { Admission } from '../common/admission.ts';
 import type { Container, PodDraft } from '../common/annotation-reader.ts';
 import { parsePodOptions, type PodOptions } from '../common/annotations.ts';
+import { COMPATIBILITY_VERSION } from '../common/compatibility.ts';
 import { GROUP, INJECT_STATUS } from '../common/names.ts';
 import { findConflicts } from './conflicts.ts';
 import { injectedContainers, isInjected, keepingEdits, relayedBy } from './containers.ts';
@@ -81,13 +82,14 @@ function withPause(spec: PodSpec, pauseSeconds: number, isFirstInjection: boolea
 
 /** The controller registers a pod by these annotations, so a later change of a default or of the namespace does not reach running pods. */
 function markedMetadata({ metadata, spec }: PodDraft, options: PodOptions, warnings: readonly string[]): PodDraft['metadata'] {
-  const { proxy, transparent, metrics } = options;
+  const { proxy, compatibilityVersion, transparent, metrics } = options;
   const { [`${GROUP}/${WARNINGS}`]: _, ...own } = metadata.annotations ?? {};
   const annotations = {
     'kubectl.kubernetes.io/default-container': spec?.containers[0]?.name ?? '',
     ...own,
     [INJECT_STATUS]: 'injected',
     [`${GROUP}/proxy`]: proxy,
+    [COMPATIBILITY_VERSION]: compatibilityVersion,
     [`${GROUP}/transparent-proxy`]: String(transparent !== undefined),
     ...(transparent && { [`${GROUP}/consul-dns`]: String(transparent.redirectsDns) }),
     [`${GROUP}/enable-metrics`]: String(metrics !== undefined),
@@ -96,6 +98,11 @@ function markedMetadata({ metadata, spec }: PodDraft, options: PodOptions, warni
       'prometheus.io/scrape': 'true',
       'prometheus.io/port': String(metrics.scrapePort),
       'prometheus.io/path': metrics.scrapePath,
+    }),
+    ...(metrics?.merged && {
+      [`${GROUP}/enable-metrics-merging`]: 'true',
+      [`${GROUP}/service-metrics-port`]: String(metrics.merged.servicePort),
+      [`${GROUP}/service-metrics-path`]: metrics.merged.servicePath,
     }),
     ...(warnings.length > 0 && { [`${GROUP}/${WARNINGS}`]: warnings.join('\n') }),
   };

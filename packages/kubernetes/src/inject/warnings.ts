@@ -1,6 +1,6 @@
 import { closestTo } from '@lictor/protocol/internal';
 import { annotationField, type PodDraft } from '../common/annotation-reader.ts';
-import { META_PREFIX, POD_ANNOTATIONS, type PodOptions } from '../common/annotations.ts';
+import { isExcludedInbound, META_PREFIX, POD_ANNOTATIONS, type PodOptions } from '../common/annotations.ts';
 import { GROUP } from '../common/names.ts';
 import { ownContainers } from './own-containers.ts';
 import { probedPort } from './probes.ts';
@@ -71,15 +71,10 @@ function findDnsWarning({ spec }: PodDraft): string[] {
 /** Hooks are not relayed as probes are, because every pod of the cluster could then call them without a certificate. */
 function findHookWarnings(pod: PodDraft, { transparent }: PodOptions): string[] {
   if (transparent === undefined) return [];
-  const isOpen = (port: number): boolean =>
-    transparent.excludedInboundPorts.some((range) => {
-      const [first = 0, last = first] = range.split(':').map(Number);
-      return port >= first && port <= last;
-    });
   return ownContainers(pod).flatMap(({ field, container }) =>
     (['postStart', 'preStop'] as const).flatMap((hook) => {
       const port = probedPort(container, container.lifecycle?.[hook]);
-      if (typeof port !== 'number' || isOpen(port)) return [];
+      if (typeof port !== 'number' || isExcludedInbound(transparent, port)) return [];
       return [`${field}.lifecycle.${hook}: the proxy refuses the kubelet at the port ${port}; use exec, or exclude that inbound port`];
     }),
   );

@@ -42,7 +42,7 @@ const WEBHOOKS = ['Mutating', 'Validating'].map((kind) => resourceType('admissio
  */
 export async function cleanUp(deps: InstallDeps): Promise<void> {
   const { kube, settings } = deps;
-  const { name, namespace } = settings.release;
+  const { namespace, helmName } = settings.release;
   await stopController(deps);
   if (settings.connectInject.enabled) await releaseCustomResources(deps);
   const labelSelector = Object.entries(releaseLabels(settings))
@@ -52,7 +52,7 @@ export async function cleanUp(deps: InstallDeps): Promise<void> {
   await removeGatewayApi(deps);
   await kube.delete(LEASES, { namespace, name: namesOf(settings).controller });
   // Helm leaves the Job of a hook that has failed.
-  await kube.delete(JOBS, { namespace, name: `${name}-setup` });
+  await deleteAll(JOBS, { namespace, labelSelector: `app=lictor,release=${helmName},component=setup` }, deps);
 }
 
 /**

@@ -23,7 +23,7 @@ export const CLEANUP_PERMISSIONS = {
   namespace: [
     { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
     { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['delete'] },
-    { apiGroups: ['batch'], resources: ['jobs'], verbs: ['delete'] },
+    { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list', 'delete'] },
   ],
 };
 

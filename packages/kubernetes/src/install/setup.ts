@@ -5,6 +5,7 @@ import { keyOf, type KubeSecret, SECRETS } from '../api/resources.ts';
 import { createAuthority } from '../certificates/authority.ts';
 import { encodeData, mustGetSecret, mustGetText } from '../certificates/secrets.ts';
 import { createServerSecret, issuesServerCertificate, readServerAuthority } from '../certificates/server-certificate.ts';
+import { COMPATIBILITY_VERSION, CURRENT_VERSION } from '../common/compatibility.ts';
 import { namesOf, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 
@@ -24,7 +25,8 @@ export interface InstallDeps extends KubeDeps {
 export async function setUp(deps: InstallDeps): Promise<void> {
   await ensureSecret(namesOf(deps.settings).caSecret, deps, async () => {
     const { certificatePem, keyPem } = await createAuthority(deps);
-    return { type: 'kubernetes.io/tls', data: encodeData({ 'tls.crt': certificatePem, 'tls.key': keyPem.reveal() }) };
+    const data = encodeData({ 'tls.crt': certificatePem, 'tls.key': keyPem.reveal() });
+    return { type: 'kubernetes.io/tls', data, annotations: { [COMPATIBILITY_VERSION]: CURRENT_VERSION } };
   });
   if (deps.settings.global.tls.enabled) await setUpServerCertificate(deps);
   await setUpGossipKey(deps);
@@ -62,7 +64,7 @@ async function setUpManagementToken(deps: InstallDeps): Promise<void> {
   requireForm(await ensureSecret(secretName || namesOf(deps.settings).bootstrapTokenSecret, deps, create), key, UUID, 'a UUID');
 }
 
-type Content = Omit<KubeSecret, 'metadata'> & Partial<Pick<KubeSecret, 'metadata'>>;
+type Content = Omit<KubeSecret, 'metadata'> & Partial<Pick<KubeSecret, 'metadata'>> & Pick<KubeSecret['metadata'], 'annotations'>;
 
 async function ensureSecret(name: string, deps: InstallDeps, create: () => Content | Promise<Content>): Promise<KubeSecret> {
   const { kube, settings, logger } = deps;
@@ -70,7 +72,8 @@ async function ensureSecret(name: string, deps: InstallDeps, create: () => Conte
   const existing = await kube.get(SECRETS, { namespace, name });
   if (existing !== undefined) return existing;
   try {
-    const created = await kube.create(SECRETS, { metadata: { namespace, name, labels: releaseLabels(settings) }, ...(await create()) });
+    const { annotations = {}, ...content } = await create();
+    const created = await kube.create(SECRETS, { metadata: { namespace, name, annotations, labels: releaseLabels(settings) }, ...content });
     logger.info('created a Secret', { name });
     return created;
   } catch (error) {

@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 import { isObject, joinHostPort } from '@lictor/base';
-import type { NodeService } from '@lictor/protocol';
+import { INTERCEPT_TAGS } from '@lictor/mesh/internal';
+import type { NodeService, ServiceAddress } from '@lictor/protocol';
 import type { KubeNode, Pod } from '../api/resources.ts';
-import type { PodOptions } from '../common/annotations.ts';
+import { isExcludedInbound, type PodOptions } from '../common/annotations.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { DATAPLANE } from '../common/names.ts';
 import { SIDECAR_SUFFIX } from '../identity/claim.ts';
@@ -12,6 +13,8 @@ import { localityOf } from './objects.ts';
 
 /** The value of the meta `managed-by`. It is consul-k8s's, by which dashboards and scripts find the instances of pods. */
 export const MANAGER = 'consul-k8s-endpoints-controller';
+/** The meta of an instance that gives a pod its identity and takes no calls, for which its check is critical. */
+export const CALLER_ONLY_META = 'k8s-caller-only';
 /** The fields of a registration that the controller decides. */
 const COMPARED = ['Kind', 'ID', 'Service', 'Tags', 'Address', 'TaggedAddresses', 'Meta', 'Port', 'Weights', 'Locality', 'Proxy'] as const;
 
@@ -30,29 +33,54 @@ export interface Placement {
 /** Returns each service of a pod with its sidecar. Only the first sidecar makes the pod's calls, and gets what is redirected to the pod. */
 export function sidecarInstances(placement: Placement, services: readonly ProvidedService[], isHeadless: boolean): Instance[] {
   const { pod, options } = placement;
+  const isCurrent = options.compatibilityVersion !== '0.2';
+  // Without a firewall before it, an application is safe only at the loopback address.
+  const LocalServiceAddress = (isCurrent && options.transparent && pod.status?.podIP) || '127.0.0.1';
+  const defaults = isCurrent ? { disable_default_timeouts: true } : {};
   const first = {
-    Config: proxyConfigOf(placement),
+    Config: { ...defaults, ...(isCurrent && options.transparent && { refuse_denied_calls: true }), ...proxyConfigOf(placement) },
     Upstreams: [...options.upstreams],
-    ...(options.transparent && { Mode: 'transparent', TransparentProxy: { OutboundListenerPort: 0, DialedDirectly: isHeadless } }),
+    // With `DialedDirectly` the first service gets the calls to all ports of the pod, and not only to its own.
+    ...(options.transparent && {
+      Mode: 'transparent',
+      TransparentProxy: { OutboundListenerPort: 0, DialedDirectly: isHeadless && !isCurrent },
+    }),
   };
-  return services.flatMap(({ name, port, service, virtual, isExtraPort }, at) => {
+  return services.flatMap((provided, at) => {
+    const { name, port, service, virtual, isExtraPort, isCallerOnly } = provided;
     const id = `${pod.metadata.name}-${name}`;
-    const common = {
-      ...commonFields(placement, service?.metadata.name, isExtraPort ? { 'k8s-extra-port': 'true' } : {}),
-      ...(virtual && { TaggedAddresses: { virtual } }),
-    };
+    const common = commonFields(placement, service?.metadata.name, {
+      ...(isExtraPort && { 'k8s-extra-port': 'true' }),
+      ...(isCallerOnly && { [CALLER_ONLY_META]: 'true' }),
+      ...(isCurrent && service?.spec?.sessionAffinity === 'ClientIP' && { 'k8s-session-affinity': 'ClientIP' }),
+    });
     const Proxy = {
       DestinationServiceName: name,
       DestinationServiceID: id,
-      ...(port > 0 && { LocalServiceAddress: '127.0.0.1', LocalServicePort: port }),
+      ...(port > 0 && { LocalServiceAddress, LocalServicePort: port }),
       // With the mode of proxy-defaults, a further sidecar could take the outbound listener's port, and make the pod's calls in its own name.
-      ...(at === 0 ? first : { Mode: 'direct', Config: { ...options.proxyConfig } }),
+      ...(at === 0 ? first : { Mode: 'direct', Config: { ...defaults, ...options.proxyConfig } }),
     };
+    const sidecar = { ID: id + SIDECAR_SUFFIX, Service: name + SIDECAR_SUFFIX, Port: DATAPLANE.publicPort + at, Proxy };
     return [
-      { ...common, ID: id, Service: name, Port: port },
-      { ...common, Kind: 'connect-proxy', ID: id + SIDECAR_SUFFIX, Service: name + SIDECAR_SUFFIX, Port: DATAPLANE.publicPort + at, Proxy },
+      { ...common, ID: id, Service: name, Port: port, ...(virtual[0] && { TaggedAddresses: { virtual: virtual[0] } }) },
+      { ...common, Kind: 'connect-proxy', ...sidecar, TaggedAddresses: interceptedAddresses(placement, provided, services) },
     ];
   });
+}
+
+/** Returns the addresses at which the callers' transparent proxies recognise one service of a pod. */
+function interceptedAddresses({ pod, options: { transparent } }: Placement, own: ProvidedService, all: readonly ProvidedService[]) {
+  const { port, service, virtual, isExtraPort } = own;
+  const siblings = all.filter((each) => !isExtraPort && each.isExtraPort && each.service === service);
+  const isBehindProxy = port > 0 && transparent !== undefined && !isExcludedInbound(transparent, port);
+  return Object.fromEntries<ServiceAddress>([
+    ...virtual.map((address, at) => [at === 0 ? INTERCEPT_TAGS.virtual : INTERCEPT_TAGS.moreVirtual(at + 1), address] as const),
+    ...siblings.flatMap((sibling) =>
+      sibling.virtual.map((address, at) => [INTERCEPT_TAGS.sibling(at + 1, sibling.name), address] as const),
+    ),
+    ...(isBehindProxy ? [[INTERCEPT_TAGS.direct, { Address: pod.status?.podIP ?? '', Port: port }] as const] : []),
+  ]);
 }
 
 export function gatewayInstance(placement: Placement, { name, service }: ProvidedService, { kind, port, wan }: PodGateway): Instance {

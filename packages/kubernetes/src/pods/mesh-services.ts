@@ -13,15 +13,17 @@ export interface ProvidedService {
   readonly port: number;
   /** The Service that leads to it, if there is one. */
   readonly service: Service | undefined;
-  /** That Service's ClusterIP, and its port for this service. */
-  readonly virtual: ServiceAddress | undefined;
+  /** That Service's ClusterIPs, each with its ports for this service. */
+  readonly virtual: readonly ServiceAddress[];
   /** The Services whose ClusterIP leads here at any port that no other service of the pod has. */
   readonly fronts: readonly Service[];
   /** Whether an earlier service of the pod has the same Service. */
   readonly isExtraPort: boolean;
+  /** The pod has this name only as a caller, because the Service of that name does not select it. */
+  readonly isCallerOnly?: boolean;
 }
 
-/** A Service with its TCP ports that lead to distinct ports of the pod. */
+/** A Service with its TCP ports that lead to the pod. */
 interface Front {
   readonly service: Service;
   readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number }[];
@@ -39,6 +41,19 @@ export function meshServicesOf(pod: Pod, selecting: readonly Service[], options:
   if (serviceNames.length === 0 && fronts.length > 0) return selectedServices(fronts, mainPort, servicePorts.length > 0);
   const only = meshService(serviceNames[0] ?? fallbackName(pod), mainPort ?? fronts[0]?.ports[0]?.target ?? 0, fronts[0]);
   return [{ ...only, fronts: fronts.map(({ service }) => service) }];
+}
+
+/**
+ * Puts the service that has the name of the pod's account first, so that the pod's identity stays when a release moves selectors.
+ * @param namesake the Service of that name, which need not select the pod
+ */
+export function withAccountFirst(pod: Pod, services: readonly ProvidedService[], namesake: Service): readonly ProvidedService[] {
+  const { name } = namesake.metadata;
+  if (services[0]?.service?.metadata.name === name) return services;
+  // The port stays for the calls that are under way when the Service turns to other pods.
+  const [selected] = meshServicesOf(pod, [namesake], { serviceNames: [], servicePorts: [], kubernetesService: undefined });
+  const identity = { ...meshService(name, selected?.port ?? 0, undefined), isCallerOnly: true };
+  return [identity, ...services.filter((each) => each.name !== name)];
 }
 
 /** Returns the service of a pod that gets the connections to a port of `service`, which is one of those that select the pod. */
@@ -61,8 +76,13 @@ export function accountOf(pod: Pod): string {
 }
 
 export function clusterIpOf(service: Service | undefined): string | undefined {
-  const address = service?.spec?.clusterIP ?? '';
-  return isIP(address) === 0 ? undefined : address;
+  return clusterIpsOf(service)[0];
+}
+
+/** A Service has one for each of its IP families, or none when it is headless. */
+export function clusterIpsOf(service: Service | undefined): string[] {
+  const { clusterIP = '', clusterIPs = [clusterIP] } = service?.spec ?? {};
+  return clusterIPs.filter((address) => isIP(address) !== 0);
 }
 
 /** The order decides the pod's identity. Age comes before the name, so that a Service which is added later seldom changes it. */
@@ -72,14 +92,9 @@ function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, m
     Number(leadsTo(front, mainPort)) * 2 +
     Number(clusterIpOf(front.service) !== undefined);
   return services
-    .map((service) => frontOf(pod, service))
+    .map((service) => ({ service, ports: portsOf(pod, service) }))
     .filter(({ service, ports }) => ports.length > 0 || !service.spec?.ports?.length)
     .sort((a, b) => merits(b) - merits(a) || byAge(a.service, b.service));
-}
-
-function frontOf(pod: Pod, service: Service): Front {
-  const ports = portsOf(pod, service);
-  return { service, ports: ports.filter(({ target }, at) => ports.findIndex((each) => each.target === target) === at) };
 }
 
 function portsOf(pod: Pod, service: Service): Front['ports'] {
@@ -113,20 +128,20 @@ function selectedServices(fronts: readonly Front[], mainPort: number | undefined
   );
   const extras = fronts.flatMap((front) =>
     front.ports
-      .filter((port) => port !== mainOf(front))
+      .filter(({ target }, at, all) => target !== mainOf(front)?.target && all.findIndex((each) => each.target === target) === at)
       .map(({ name, target }) => meshService(`${front.service.metadata.name}-${name}`, target, front, true)),
   );
   return [...mains, ...extras].filter(({ name }, at, all) => all.findIndex((each) => each.name === name) === at);
 }
 
 function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): ProvidedService {
-  const address = clusterIpOf(front?.service);
-  const exposed = front?.ports.find(({ target }) => target === port) ?? front?.ports[0];
+  const leading = front?.ports.filter(({ target }) => target === port) ?? [];
+  const exposed = leading.length > 0 ? leading.map((each) => each.port) : [front?.ports[0]?.port ?? 0];
   return {
     name,
     port,
     service: front?.service,
-    virtual: address === undefined ? undefined : { Address: address, Port: exposed?.port ?? 0 },
+    virtual: clusterIpsOf(front?.service).flatMap((Address) => exposed.map((Port) => ({ Address, Port }))),
     fronts: front === undefined || isExtraPort ? [] : [front.service],
     isExtraPort,
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type PodSketch, podWith, runningAt } from '../testing/pods.ts';
+import { type PodSketch, podWith, runningAt, serviceWith } from '../testing/pods.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { fingerprintOf } from './instances.ts';
 import { changesOf, type NodeEntry, type Tenant } from './node-changes.ts';
@@ -67,8 +67,19 @@ describe('the changes of a node', () => {
     expect(settle(entries, later)).toEqual([]);
   });
 
+  it('keep the check of a name that a pod has only as a caller critical', () => {
+    const pod = podWith('p', { account: 'web', annotations: { 'compatibility-version': '0.3' }, metadata: { uid: 'a' } });
+    const { instances } = planPod(pod, { ...SURROUNDINGS, namesake: serviceWith('web') });
+    const entries = new Map<string, NodeEntry>();
+    const wanted = instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) }));
+    expect(settle(entries, { pod, wanted })).toEqual([['set p-web', 'critical shop/p-web']]);
+    expect(settle(entries, { pod, wanted: undefined })).toEqual([]);
+  });
+
   it("neither overwrite nor remove another's instance", () => {
-    const entries = new Map([['p-web', { id: 'p-web', name: 'web', podUid: undefined, fingerprint: '', check: undefined }]]);
+    const entries = new Map([
+      ['p-web', { id: 'p-web', name: 'web', podUid: undefined, fingerprint: '', isCallerOnly: false, check: undefined }],
+    ]);
     expect(settle(entries, tenant('a'))).toEqual([['set p-web-a', 'passing shop/p-web-a']]);
     expect(settle(entries)).toEqual([['delete p-web-a']]);
   });

@@ -1,7 +1,7 @@
 import type { AgentService, ApiHealthCheck, TxnOperationRequest } from '@lictor/sdk';
 import { keyOf, type Pod } from '../api/resources.ts';
 import { type Readiness, READINESS_TYPE, readinessOf, readinessOperations } from '../common/catalog-txn.ts';
-import { fingerprintOf, type Instance, isMarked } from './instances.ts';
+import { CALLER_ONLY_META, fingerprintOf, type Instance, isMarked } from './instances.ts';
 import { isPodReady } from './objects.ts';
 
 /** An instance with its `fingerprintOf`, which is computed once for each change of its pod. */
@@ -24,6 +24,7 @@ export interface NodeEntry {
   /** Undefined for an instance that another cluster, consul-k8s or a person has registered. */
   readonly podUid: string | undefined;
   readonly fingerprint: string;
+  readonly isCallerOnly: boolean;
   readonly check: { readonly id: string; readonly status: string } | undefined;
 }
 
@@ -53,6 +54,7 @@ export function nodeEntriesOf(
         name: service.Service,
         podUid: isMarked(service.Meta, clusterId) ? (service.Meta?.['pod-uid'] ?? '') : undefined,
         fingerprint: fingerprintOf(service),
+        isCallerOnly: service.Meta?.[CALLER_ONLY_META] === 'true',
         check: check && { id: check.CheckID, status: check.Status },
       };
       return [service.ID.toLowerCase(), entry];
@@ -100,8 +102,10 @@ function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readon
   const written = wanted.map(({ instance, fingerprint }): NodeEntry => {
     const before = entries.get(instance.ID.toLowerCase());
     if (before?.fingerprint !== fingerprint) operations.push({ Service: { Verb: 'set', Node: node, Service: instance as AgentInstance } });
-    operations.push(...checkOperations(node, pod, instance.ID, before?.check));
-    return { id: instance.ID, name: instance.Service, podUid: pod.metadata.uid, fingerprint, check: checkOf(pod, instance.ID) };
+    const isCallerOnly = instance.Meta?.[CALLER_ONLY_META] === 'true';
+    const entry = { id: instance.ID, name: instance.Service, podUid: pod.metadata.uid, fingerprint, isCallerOnly, check: before?.check };
+    operations.push(...checkOperations(node, pod, entry));
+    return { ...entry, check: checkOf(pod, entry) };
   });
   const removed = own.filter(({ id }) => !written.some((each) => each.id.toLowerCase() === id.toLowerCase()));
   return { pod, operations: [...operations, ...removed.map((entry) => removal(node, entry))], written, removed };
@@ -111,16 +115,17 @@ function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readon
 type AgentInstance = Extract<TxnOperationRequest, { readonly Service: unknown }>['Service']['Service'];
 
 function updateHealth(node: string, pod: Pod, own: readonly NodeEntry[]): Change {
-  const operations = own.flatMap(({ id, check }) => checkOperations(node, pod, id, check));
-  return { pod, operations, written: own.map((entry) => ({ ...entry, check: checkOf(pod, entry.id) })), removed: [] };
+  const operations = own.flatMap((entry) => checkOperations(node, pod, entry));
+  return { pod, operations, written: own.map((entry) => ({ ...entry, check: checkOf(pod, entry) })), removed: [] };
 }
 
-function checkOf(pod: Pod, serviceId: string): Readiness {
-  return readinessOf(pod.metadata.namespace, serviceId, isPodReady(pod));
+function checkOf(pod: Pod, { id, isCallerOnly }: NodeEntry): Readiness {
+  return readinessOf(pod.metadata.namespace, id, isPodReady(pod) && !isCallerOnly);
 }
 
-function checkOperations(node: string, pod: Pod, serviceId: string, before: NodeEntry['check']): TxnOperationRequest[] {
-  return readinessOperations({ node, serviceId }, before, checkOf(pod, serviceId), `Pod "${keyOf(pod.metadata)}" is not ready`);
+function checkOperations(node: string, pod: Pod, entry: NodeEntry): TxnOperationRequest[] {
+  const failure = entry.isCallerOnly ? "only makes calls, because the Service of its account's name does not select it" : 'is not ready';
+  return readinessOperations({ node, serviceId: entry.id }, entry.check, checkOf(pod, entry), `Pod "${keyOf(pod.metadata)}" ${failure}`);
 }
 
 function removal(node: string, { id, name }: NodeEntry): TxnOperationRequest {

@@ -39,7 +39,7 @@ export function trimPod(pod: Pod): Pod {
 export function trimService(service: Service): Service {
   return {
     metadata: { ...identify(service), labels: pick(service.metadata.labels, IGNORE_LABEL) },
-    spec: pick(service.spec, 'type', 'selector', 'clusterIP', 'ports'),
+    spec: pick(service.spec, 'type', 'selector', 'clusterIP', 'clusterIPs', 'ports', 'sessionAffinity'),
     status: pick(service.status, 'loadBalancer'),
   } as Service;
 }

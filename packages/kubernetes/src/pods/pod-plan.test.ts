@@ -7,6 +7,7 @@ import { planPod, type PodPlan } from './pod-plan.ts';
 
 interface Case {
   readonly services?: readonly Service[];
+  readonly namesake?: Service;
   readonly holders?: Readonly<Record<string, string>>;
   readonly values?: object;
 }
@@ -20,8 +21,8 @@ const TWO_PORTS = [
 const WEB = serviceWith('web', { clusterIP: '10.96.0.1' });
 const WIDE = serviceWith('web', { clusterIP: '10.96.0.1', ports: TWO_PORTS });
 
-function plan(pod: Pod, { services = [], holders = {}, values }: Case = {}): PodPlan {
-  const surroundings = { services: services.map(trimService), node: undefined, clusterId: 'c', settings: settingsWith(values) };
+function plan(pod: Pod, { services = [], namesake, holders = {}, values }: Case = {}): PodPlan {
+  const surroundings = { services: services.map(trimService), namesake, node: undefined, clusterId: 'c', settings: settingsWith(values) };
   return planPod(trimPod(pod), { ...surroundings, holderOf: (name) => holders[name] });
 }
 
@@ -114,6 +115,55 @@ describe('the services of a pod', () => {
     const ports = Array.from({ length: 17 }, (_, at) => ({ name: `p${at}`, port: at + 1 }));
     const { needed, problems } = plan(podWith('web-1'), { services: [serviceWith('web', { ports })] });
     expect([needed.length, problems[0]?.message]).toEqual([16, 'The pod cannot have the service name "web-p16": it has 16 already.']);
+  });
+});
+
+describe("the addresses of a pod's sidecars", () => {
+  const addressesOf = (pod: Pod, services: readonly Service[]) =>
+    sidecars(plan(pod, { services })).map(({ TaggedAddresses }) =>
+      Object.entries(TaggedAddresses ?? {}).map(([tag, { Address, Port }]) => `${tag} ${Address}:${Port}`),
+    );
+
+  it("are each port of a Service, the pod's own, and the ports that the first service must not get", () => {
+    expect(addressesOf(podWith('web-1'), [WIDE])).toEqual([
+      ['virtual 10.96.0.1:80', 'virtual-2 10.96.0.1:81', 'sibling-1-web-admin 10.96.0.1:90', 'direct 10.1.0.1:8080'],
+      ['virtual 10.96.0.1:90', 'direct 10.1.0.1:9090'],
+    ]);
+  });
+
+  it('are in both families of a Service, and lack a port that is reached without the proxy', () => {
+    const dual = serviceWith('web', { clusterIP: '10.96.0.1', clusterIPs: ['10.96.0.1', 'fd00::1'] });
+    for (const annotations of [{ 'transparent-proxy-exclude-inbound-ports': '8000:8100' }, { 'transparent-proxy': 'false' }])
+      expect(addressesOf(annotated(annotations), [dual])).toEqual([['virtual 10.96.0.1:80', 'virtual-2 fd00::1:80']]);
+  });
+});
+
+describe('a pod of the compatibility version 0.3', () => {
+  const CURRENT = { 'compatibility-version': '0.3' };
+  const services = [serviceWith('web', { clusterIP: 'None', sessionAffinity: 'ClientIP' })];
+  const sidecarOf = (annotations: Record<string, string>) => sidecars(plan(annotated(annotations), { services }))[0];
+
+  it('has the defaults that a pod of an earlier release lacks', () => {
+    expect(sidecarOf(CURRENT)).toMatchObject({
+      Meta: { 'k8s-session-affinity': 'ClientIP' },
+      Proxy: {
+        LocalServiceAddress: '10.1.0.1',
+        Config: { refuse_denied_calls: true, disable_default_timeouts: true },
+        TransparentProxy: { DialedDirectly: false },
+      },
+    });
+    const { Meta, Proxy } = sidecarOf({}) ?? {};
+    expect([Meta?.['k8s-session-affinity'], Proxy?.LocalServiceAddress, Proxy?.Config]).toEqual([undefined, '127.0.0.1', {}]);
+    expect(sidecarOf({ ...CURRENT, 'transparent-proxy': 'false' })?.Proxy?.LocalServiceAddress).toBe('127.0.0.1');
+  });
+
+  it("has its account's name first while a Service has that name, whichever pods that selects", () => {
+    const preview = serviceWith('preview', { clusterIP: '10.96.0.2' });
+    const outlineOf = (annotations: Record<string, string>, selecting: Service[]) =>
+      outline(plan(podWith('p', { account: 'web', annotations }), { services: selecting, namesake: WEB }));
+    expect(outlineOf(CURRENT, [preview, WEB])).toEqual(['web:8080 10.96.0.1:80', 'preview:8080 10.96.0.2:80']);
+    expect(outlineOf(CURRENT, [preview])).toEqual(['web:8080', 'preview:8080 10.96.0.2:80']);
+    expect(outlineOf({}, [preview])).toEqual(['preview:8080 10.96.0.2:80']);
   });
 });
 

@@ -6,13 +6,15 @@ import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { VirtualIp } from './address-book.ts';
 import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
-import { accountOf, clusterIpOf, type ProvidedService, meshServicesOf } from './mesh-services.ts';
+import { accountOf, clusterIpsOf, type ProvidedService, meshServicesOf, withAccountFirst } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
 
 /** What a pod's place in the mesh depends on, besides the pod itself. */
 export interface Surroundings {
   /** The Services that select the pod. */
   readonly services: readonly Service[];
+  /** The Service that has the name of the pod's account. */
+  readonly namesake?: Service | undefined;
   readonly node: KubeNode | undefined;
   readonly holderOf: (name: string) => string | undefined;
   readonly clusterId: string;
@@ -38,10 +40,12 @@ export interface PodPlan {
 export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], problems: [] };
 
 /** Returns what the mesh should have of a pod. */
-export function planPod(pod: Pod, { services, node, holderOf, clusterId, settings }: Surroundings): PodPlan {
+export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterId, settings }: Surroundings): PodPlan {
   const { namespace = '' } = pod.metadata;
   const { options, problems: invalid } = parsePodOptions(pod, settings);
-  const provided = meshServicesOf(pod, services, options);
+  const selected = meshServicesOf(pod, services, options);
+  const isNamed = options.compatibilityVersion === '0.2' || options.serviceNames.length > 0 || options.kubernetesService !== undefined;
+  const provided = isNamed || namesake === undefined ? selected : withAccountFirst(pod, selected, namesake);
   const { gateway, problems: invalidForGateway } = parseGateway(pod, provided[0]?.service);
   const problems = [...invalid, ...invalidForGateway].map((message): PodProblem => ({ reason: 'InvalidAnnotation', message }));
   if (gateway === undefined && pod.metadata.annotations?.[GATEWAY_KIND]) return { ...NO_PLAN, problems };
@@ -119,7 +123,7 @@ function conflictWith(holder: string, { connectInject }: Settings): string {
 
 function virtualIpsOf({ name, fronts }: ProvidedService, namespace: string, settings: Settings): VirtualIp[] {
   return fronts.flatMap((service) => {
-    const address = clusterIpOf(service);
-    return address === undefined ? [] : [{ name, address, isNamesake: meshNameOf(settings, namespace, service.metadata.name) === name }];
+    const isNamesake = meshNameOf(settings, namespace, service.metadata.name) === name;
+    return clusterIpsOf(service).map((address) => ({ name, address, isNamesake }));
   });
 }

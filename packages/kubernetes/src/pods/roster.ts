@@ -1,4 +1,4 @@
-import { coalesce, messageOf, type Steps } from '@lictor/base';
+import { coalesce, messageOf, sleep, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Informer } from '../api/informer.ts';
 import { keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
@@ -9,10 +9,11 @@ import { NameRegistry } from '../identity/name-registry.ts';
 import type { VirtualIp } from './address-book.ts';
 import { CatalogWriter, type Tenants } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
+import { accountOf } from './mesh-services.ts';
 import type { Tenant } from './node-changes.ts';
 import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
 import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
-import { PodSelection } from './selection.ts';
+import { PodSelection, selects } from './selection.ts';
 import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 
 export interface RosterSources {
@@ -23,6 +24,9 @@ export interface RosterSources {
   /** Resolves when the auth method exists. It is undefined without ACLs. */
   readonly authMethod: Promise<void> | undefined;
 }
+
+/** When a Service turns to other pods, the former ones stay for this long, so that its callers are never left without any. */
+const SWITCH_OVERLAP_MS = 1000;
 
 interface Member extends Tenant {
   readonly virtualIps: readonly VirtualIp[];
@@ -96,7 +100,14 @@ export class Roster implements Tenants {
 
   #onService(current: Service | undefined, previous: Service | undefined): void {
     this.#selection.replaceService(current, previous);
-    for (const key of [...this.#selection.podsOf(previous), ...this.#selection.podsOf(current)]) this.#touch(key);
+    const selected = new Set(this.#selection.podsOf(current));
+    const others = [...this.#selection.podsOf(previous), ...this.#selection.namesakesOf(current ?? previous)].filter(
+      (key) => !selected.has(key),
+    );
+    for (const key of selected) this.#touch(key);
+    const touchOthers = (): void => others.forEach((key) => this.#touch(key));
+    if (previous === undefined || selected.size === 0 || others.length === 0) touchOthers();
+    else void sleep(this.#context.clock, SWITCH_OVERLAP_MS, this.#context.signal).then(touchOthers, () => undefined);
   }
 
   #onNode(current: KubeNode | undefined, previous: KubeNode | undefined, name: string): void {
@@ -141,7 +152,9 @@ export class Roster implements Tenants {
 
   #planOf(pod: Pod): PodPlan {
     const { settings, events } = this.#context;
+    const namesake = this.#sources.services.get({ namespace: pod.metadata.namespace, name: accountOf(pod) });
     const plan = planPod(pod, {
+      namesake: accountOf(pod) !== 'default' && selects(namesake) ? namesake : undefined,
       services: this.#selection.servicesOf(pod),
       node: this.#nodeOf(pod),
       holderOf: (name) => this.#names.holderOf(name),

@@ -1,9 +1,13 @@
 import { keyOf, type Pod, type Service } from '../api/resources.ts';
 import { TRUE_WORDS } from '../common/annotation-values.ts';
 import { SetIndex } from '../common/set-index.ts';
+import { accountOf } from './mesh-services.ts';
 import { IGNORE_LABEL } from './objects.ts';
 
 type Labels = Readonly<Record<string, string>>;
+
+/** Pods are filed under their accounts as under a label, with a key that no label can have. */
+const ACCOUNT = '?account';
 
 /** Finds the Services of a pod and the pods of a Service, in a time that does not depend on how many others there are. */
 export class PodSelection {
@@ -12,8 +16,9 @@ export class PodSelection {
   readonly #podsByLabel = new SetIndex<Pod>();
 
   replacePod(current: Pod | undefined, previous: Pod | undefined): void {
-    if (previous !== undefined) for (const label of labelsOf(previous, previous.metadata.labels)) this.#podsByLabel.delete(label, previous);
-    if (current !== undefined) for (const label of labelsOf(current, current.metadata.labels)) this.#podsByLabel.add(label, current);
+    const keysOf = (pod: Pod): string[] => labelsOf(pod, { ...pod.metadata.labels, [ACCOUNT]: accountOf(pod) });
+    if (previous !== undefined) for (const label of keysOf(previous)) this.#podsByLabel.delete(label, previous);
+    if (current !== undefined) for (const label of keysOf(current)) this.#podsByLabel.add(label, current);
   }
 
   replaceService(current: Service | undefined, previous: Service | undefined): void {
@@ -33,6 +38,13 @@ export class PodSelection {
     return [...smallest].filter((pod) => sets.every((set) => set.has(pod))).map(({ metadata }) => keyOf(metadata));
   }
 
+  /** Returns the keys of the pods whose account has the name of a Service. */
+  namesakesOf(service: Service | undefined): string[] {
+    if (service === undefined) return [];
+    const labels = labelsOf(service, { [ACCOUNT]: service.metadata.name });
+    return labels.flatMap((label) => [...this.#podsByLabel.get(label)]).map(({ metadata }) => keyOf(metadata));
+  }
+
   #update(service: Service, change: 'add' | 'delete'): void {
     const { namespace = '' } = service.metadata;
     const selector = service.spec?.selector ?? {};
@@ -47,7 +59,7 @@ export class PodSelection {
   }
 }
 
-function selects(service: Service | undefined): service is Service {
+export function selects(service: Service | undefined): service is Service {
   if (service === undefined || TRUE_WORDS.includes(service.metadata.labels?.[IGNORE_LABEL] ?? '')) return false;
   return service.spec?.type !== 'ExternalName' && Object.keys(service.spec?.selector ?? {}).length > 0;
 }
