@@ -105,6 +105,43 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
     await expect(ask(ports.apart)).rejects.toThrow('ECONNREFUSED');
   });
 
+  it('serves a hostname at any port, as behind a node port', async () => {
+    const { main } = await listen({ main: {} });
+    await route('main', { Rules: [to('shop')], Hostnames: ['shop.test'] });
+    await route('main', { Rules: [to('blog')] });
+    await expect
+      .poll(() => Promise.all(['shop.test:30080', 'other.test:30080'].map((host) => appAt(main, host))))
+      .toEqual(['shop', 'blog']);
+  });
+
+  it('redirects, also with a route that has no service', async () => {
+    const { main } = await listen({ main: {} });
+    const ResponseFilters = { Headers: [{ Set: { 'cache-control': 'no-store' } }] };
+    const redirect = (match: object, Redirect: object) => ({ ...match, Filters: { Redirect }, ResponseFilters });
+    const Rules = [
+      redirect(path('/secure'), { Scheme: 'https', StatusCode: 301 }),
+      redirect(path('/away'), { Scheme: 'https', Hostname: 'new.test', Port: 8443, StatusCode: 308 }),
+      redirect(path('/old'), { Path: '/' }),
+      redirect(path('/page-\\d', 'regex'), { Hostname: 'new.test', Port: 80, Path: '/pages', StatusCode: 303 }),
+    ];
+    await route('main', { Rules });
+    const follow = async (target: string, host = 'shop.test'): Promise<string> => {
+      const { status, headers } = await ask(main, target, { headers: { host } });
+      return `${status} ${headers.location} ${headers['cache-control']}`;
+    };
+    await expect.poll(() => follow('/secure/a?b=1')).toBe('301 https://shop.test/secure/a?b=1 no-store');
+    expect(await follow('/secure', 'shop.test:30080')).toMatch(/^301 https:\/\/shop\.test(?::443)?\/secure /);
+    expect(
+      await Promise.all(['/away', '/old', '/old/a?b', '/page-1?b', '/older'].map((target) => follow(target, 'shop.test:30080'))),
+    ).toEqual([
+      '308 https://new.test:8443/away no-store',
+      `302 http://shop.test:${main}/ no-store`,
+      `302 http://shop.test:${main}/a?b no-store`,
+      '303 http://new.test/pages?b no-store',
+      '404 undefined undefined',
+    ]);
+  });
+
   it('case-api-gateway-http-splitter-targets: reaches all services behind nested splitters', async () => {
     const halves = (Name: string, ...names: string[]) => ({
       Kind: 'service-splitter',

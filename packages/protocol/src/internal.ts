@@ -47,6 +47,7 @@ export {
   type EdgeListener,
   edgeReport,
   type EdgeReport,
+  type EdgeRedirect,
   type EdgeRule,
   type EdgeSnapshot,
   type EdgeTlsParameters,

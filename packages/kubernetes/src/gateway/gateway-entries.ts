@@ -117,7 +117,7 @@ function hostConditionsOf(wildcard: string, hostnames: ReadonlySet<string>): Ent
 
 function httpEntryOf(port: Port, { object }: CheckedRoute, Hostnames: readonly string[], rules: readonly HttpRouteRule[]): WantedEntry[] {
   if (rules.length === 0) return [];
-  const Rules = rules.some(({ Services }) => Services.length > 0) ? rules : [...rules, IDLE_RULE];
+  const Rules = rules.some(({ Services, Filters }) => Services.length > 0 || Filters.Redirect) ? rules : [...rules, IDLE_RULE];
   // Among equal matches the gateway takes the entry whose name is first, and the specification the oldest route.
   const created = (object.metadata.creationTimestamp ?? '').replaceAll(/\D/g, '');
   const hosts = Hostnames.length > 0 ? 'hosts' : 'any';

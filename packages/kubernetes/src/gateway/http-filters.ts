@@ -15,7 +15,7 @@ const NO_TIMEOUT = -1e9;
 
 export interface TranslatedFilters {
   readonly filters: EntryFilters;
-  /** The form of a rewrite in an entry depends on the match. */
+  /** The form of a rewritten or redirected path in an entry depends on the match. */
   readonly rewrite: PathModifier | undefined;
   /** A request must not skip a filter, so the rule serves none while there is a problem. */
   readonly problems: readonly Problem[];
@@ -30,13 +30,17 @@ export function translateFilters(view: View, namespace: string, given: readonly 
   const filters = noFilters();
   const problems: Problem[] = [];
   let rewrite: PathModifier | undefined;
-  for (const [at, { type, requestHeaderModifier, responseHeaderModifier, urlRewrite, extensionRef }] of given.entries()) {
+  for (const [at, { type, requestHeaderModifier, responseHeaderModifier, urlRewrite, requestRedirect, extensionRef }] of given.entries()) {
     const own = `${field}.filters[${at}]`;
     if (requestHeaderModifier !== undefined) filters.Filters.Headers.push(headerFilterOf(requestHeaderModifier));
     else if (responseHeaderModifier !== undefined) filters.ResponseFilters.Headers.push(headerFilterOf(responseHeaderModifier));
     else if (urlRewrite?.hostname !== undefined) problems.push(unsupported(`${own}.urlRewrite.hostname`));
     else if (urlRewrite !== undefined) rewrite = urlRewrite.path;
-    else if (extensionRef !== undefined) {
+    else if (requestRedirect !== undefined) {
+      const { scheme: Scheme = '', hostname: Hostname = '', port: Port = 0, statusCode: StatusCode = 302 } = requestRedirect;
+      filters.Filters.Redirect = { Scheme, Hostname, Port, StatusCode, Path: '' };
+      rewrite = requestRedirect.path;
+    } else if (extensionRef !== undefined) {
       const settings = resolveExtension(view, namespace, extensionRef, `${own}.extensionRef`);
       if (isProblem(settings)) problems.push(settings);
       else Object.assign(filters.Filters, settings);
@@ -48,7 +52,9 @@ export function translateFilters(view: View, namespace: string, given: readonly 
 }
 
 export function withRewrite(filters: EntryFilters, Path: string | undefined): EntryFilters {
-  return Path === undefined ? filters : { ...filters, Filters: { ...filters.Filters, URLRewrite: { Path } } };
+  if (Path === undefined) return filters;
+  const { Redirect } = filters.Filters;
+  return { ...filters, Filters: { ...filters.Filters, ...(Redirect ? { Redirect: { ...Redirect, Path } } : { URLRewrite: { Path } }) } };
 }
 
 /**

@@ -105,11 +105,34 @@ describe('the filters of an HTTPRoute', () => {
   });
 });
 
+describe('a redirect of an HTTPRoute', () => {
+  it.each([
+    [{}, { StatusCode: 302, Scheme: '', Port: 80, IsDefaultPort: true }],
+    [
+      { scheme: 'https', statusCode: 308 },
+      { StatusCode: 308, Scheme: 'https', Port: 443, IsDefaultPort: true },
+    ],
+    [
+      { hostname: 'new.test', port: 8443 },
+      { Hostname: 'new.test', Port: 8443, IsDefaultPort: false },
+    ],
+    [{ path: { replacePrefixMatch: '/new' } }, { PrefixRewrite: '/new/' }],
+    [{ path: { replaceFullPath: '/new' } }, { PrefixRewrite: '/new' }],
+  ])('needs no backend: %j', (requestRedirect, Redirect) => {
+    const own = world().route('shop/r', [{ matches: [prefix('/old')], filters: [{ type: 'RequestRedirect', requestRedirect }] }]);
+    expect(own.ruleFor('/old/a')).toMatchObject({ Backends: [], Redirect });
+  });
+});
+
 describe('a rule that cannot work', () => {
   const backendRewrite = { name: 'b', port: 80, filters: [{ type: 'URLRewrite', urlRewrite: { path: { replaceFullPath: '/' } } }] };
 
   it.each([
-    [{ filters: [{ type: 'RequestRedirect', requestRedirect: {} }] }, 'filters[0].type: the gateway has no filter RequestRedirect'],
+    [{ filters: [{ type: 'RequestMirror', requestMirror: {} }] }, 'filters[0].type: the gateway has no filter RequestMirror'],
+    [
+      { filters: [{ type: 'RequestRedirect', requestRedirect: { path: { replaceFullPath: '/?a' } } }] },
+      'filters: Redirect must have a path',
+    ],
     [{ filters: [{ type: 'URLRewrite', urlRewrite: { hostname: 'x' } }] }, 'filters[0].urlRewrite.hostname: '],
     [{ filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [header('Host')] } }] }, 'filters: the header "Host"'],
     [{ filters: [extension('RouteAuthFilter')] }, 'filters[0].extensionRef: the gateway cannot verify a JWT'],

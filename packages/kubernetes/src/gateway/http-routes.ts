@@ -16,7 +16,7 @@ export interface RuleFindings {
   readonly hasUsableRule: boolean;
 }
 
-/** A rule of an entry, with one match. Without services it answers with the status 500. */
+/** A rule of an entry, with one match. Without services or a redirect it answers with the status 500. */
 export interface RankedRule extends RankedMatch {
   readonly action: Omit<HttpRouteRule, 'Matches'>;
 }
@@ -62,7 +62,7 @@ function translateRule(view: View, namespace: string, rule: HttpRule, field: str
     ...backends.flatMap((backend) => backend.problems),
   ];
   const isDropped = isProblem(filters) || own.problems.length > 0 || problems.some(isUnsupported);
-  const Services = servicesOf(backends);
+  const Services = own.filters.Filters.Redirect === undefined ? servicesOf(backends) : [];
   const rules = matches
     .flatMap((each) => (isProblem(each) ? [] : each))
     .map((each) => ({
@@ -79,9 +79,12 @@ function translateBackend(view: View, namespace: string, reference: BackendRefer
     service: isProblem(service) || problems.length > 0 ? undefined : service,
     weight: reference.weight ?? 1,
     filters,
-    problems: [service, ...problems, rewrite && unsupported(`${field}.filters`, 'a URLRewrite must be a filter of the rule')].filter(
-      isProblem,
-    ),
+    problems: [
+      service,
+      ...problems,
+      (rewrite ?? filters.Filters.Redirect) &&
+        unsupported(`${field}.filters`, 'a URLRewrite or RequestRedirect must be a filter of the rule'),
+    ].filter(isProblem),
   };
 }
 

@@ -133,6 +133,13 @@ export interface HttpFilter {
   readonly requestHeaderModifier?: HeaderModifier;
   readonly responseHeaderModifier?: HeaderModifier;
   readonly urlRewrite?: { readonly hostname?: string; readonly path?: PathModifier };
+  readonly requestRedirect?: {
+    readonly scheme?: string;
+    readonly hostname?: string;
+    readonly port?: number;
+    readonly path?: PathModifier;
+    readonly statusCode?: number;
+  };
   readonly extensionRef?: Reference;
 }
 

@@ -7,7 +7,7 @@ import { LEAF, listenerCertificates } from './certificates.ts';
 import { type Condition, isFailure } from './conditions.ts';
 import { decodeApiGateway, type EdgeEntries } from './entries.ts';
 import { admittedHostnames, completeDomains, createClaims, isServerName, withoutPort } from './hosts.ts';
-import { inOrderOfRank } from './http-rules.ts';
+import { inOrderOfRank, withRedirectPort } from './http-rules.ts';
 import { type GatewayRoute, listRoutes } from './routes.ts';
 import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
 
@@ -59,7 +59,8 @@ function listenerOf(port: OpenPort, gateway: ApiGateway): EdgeListener {
     TLS: tlsParametersOf([own, gateway.TLS]),
     Certificates: hasTls && certificates.every(({ ServerNames }) => ServerNames.length > 0) ? [...certificates, LEAF] : certificates,
     Service: Protocol === 'tcp' ? (routes[0]?.services[0]?.Name ?? '') : '',
-    VirtualHosts: Protocol === 'tcp' ? [] : virtualHostsOf(port),
+    VirtualHosts: Protocol === 'tcp' ? [] : virtualHostsOf(port, hasTls ? 'https' : 'http'),
+    ...(Protocol !== 'tcp' && namesNoPort(port) && { IgnoresHostPort: true }),
     ...(MaxRequestHeadersKB && { MaxRequestHeadersKB }),
   };
 }
@@ -84,12 +85,16 @@ function certificatesOf({ Hostname, listeners, routes }: OpenPort, gateway: ApiG
   return [...named.filter((each) => !isDefault(each)), ...(defaults.find(({ length }) => length > 0) ?? [])];
 }
 
-function virtualHostsOf({ Port, Hostname, routes }: OpenPort): readonly EdgeVirtualHost[] {
+function namesNoPort({ Hostname, routes }: OpenPort): boolean {
+  return [Hostname, ...routes.flatMap(({ hostnames }) => hostnames)].every((host) => withoutPort(host) === host);
+}
+
+function virtualHostsOf({ Port, Hostname, routes }: OpenPort, scheme: string): readonly EdgeVirtualHost[] {
   const uses = routes.flatMap(({ hostnames, rules }) => admittedHostnames(Hostname, hostnames).map((host) => ({ host, rules })));
   const hosts = [...Map.groupBy(uses, ({ host }) => host)].map(([Name, own]) => ({
     Name,
     Domains: [Name],
-    Rules: inOrderOfRank(own.flatMap(({ rules }) => rules)),
+    Rules: inOrderOfRank(own.flatMap(({ rules }) => rules)).map((rule) => withRedirectPort(rule, Port, scheme)),
   }));
   return completeDomains(hosts, Port);
 }

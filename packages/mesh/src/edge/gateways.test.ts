@@ -39,6 +39,17 @@ describe('an API gateway', () => {
     expect(Listeners).toMatchObject([{ VirtualHosts: [{ Domains: ['good.test', 'good.test:80'] }] }]);
   });
 
+  it.each([
+    [{ StatusCode: 302 }, Services, 'cannot be combined with Services'],
+    [{ Scheme: 'ftp' }, [], 'Scheme should be http or https'],
+    [{ Hostname: 'a.test:1' }, [], 'must be a DNS hostname without a port'],
+    [{ Port: 65_536 }, [], 'Port must be from 1 to 65535'],
+    [{ Path: '/a\r\nb' }, [], 'Path must be a path in printable ASCII'],
+    [{ StatusCode: 200 }, [], 'StatusCode should be one of 301, 302, 303, 307, 308'],
+  ])('has no route with the redirect %j', (Redirect, services, problem) => {
+    expect(() => parseConfigEntry(route({}, { Filters: { Redirect }, Services: services }))).toThrow(problem);
+  });
+
   it('passes on durations with their unit, and a percentage of zero', () => {
     const TimeoutFilter = { RequestTimeout: '100ms', IdleTimeout: '10s' };
     const PassiveHealthCheck = { Interval: '4s', BaseEjectionTime: '9s', EnforcingConsecutive5xx: 0 };

@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
 import { type EdgeFilters, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
-import type { HttpRoute } from '../config-entry/kinds/http-route.ts';
+import { type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 
@@ -17,6 +17,7 @@ export interface RankedRule {
 
 const EVERY_REQUEST: Match = { Path: { Match: 'prefix', Value: '/' }, Headers: [], Query: [], Method: '' };
 const PATH_FIELDS: Readonly<Record<string, string>> = { exact: 'PathExact', prefix: 'PathPrefix', regex: 'PathRegex' };
+const SCHEME_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443 };
 const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix: 'Prefix', suffix: 'Suffix', regex: 'Regex' };
 
 /** The rules of a route, one for each of its matches. */
@@ -27,10 +28,19 @@ export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
       Weight: service.Weight,
       Filters: mergeFilters(filtersOf(rule), filtersOf(service)),
     }));
+    const action = { Backends, ...redirectOf(rule) };
     return (rule.Matches.length > 0 ? rule.Matches : [EVERY_REQUEST]).flatMap((match) =>
-      atSegmentEnd({ Match: routeMatchOf(match), Backends }).map((each) => ({ rule: each, rank: rankOf(match) })),
+      atSegmentEnd({ Match: routeMatchOf(match), ...action }).map((each) => ({ rule: each, rank: rankOf(match) })),
     );
   });
+}
+
+/** Gives a redirect without a port that of its scheme, or else the listener's, as the Gateway API does. */
+export function withRedirectPort(rule: EdgeRule, listenerPort: number, listenerScheme: string): EdgeRule {
+  const { Redirect } = rule;
+  if (Redirect === undefined) return rule;
+  const Port = Redirect.Port || (SCHEME_PORTS[Redirect.Scheme] ?? listenerPort);
+  return { ...rule, Redirect: { ...Redirect, Port, IsDefaultPort: Port === SCHEME_PORTS[Redirect.Scheme || listenerScheme] } };
 }
 
 export function inOrderOfRank(rules: readonly RankedRule[]): readonly EdgeRule[] {
@@ -61,15 +71,28 @@ function rankOf({ Path, Headers, Query, Method }: Match): readonly number[] {
  */
 function atSegmentEnd(rule: EdgeRule): readonly EdgeRule[] {
   const { PathPrefix: prefix = '/', ...conditions } = rule.Match;
-  if (prefix.endsWith('/') || !rule.Backends.some(({ Filters }) => Filters.PrefixRewrite?.endsWith('/'))) return [rule];
-  const Backends = rule.Backends.map(({ Filters, ...backend }) => ({
-    ...backend,
-    Filters: { ...Filters, PrefixRewrite: (Filters.PrefixRewrite ?? prefix).replace(/\/?$/, '/') },
-  }));
+  const { Redirect } = rule;
+  const rewrites = [Redirect, ...rule.Backends.map(({ Filters }) => Filters)];
+  if (prefix.endsWith('/') || !rewrites.some((each) => each?.PrefixRewrite?.endsWith('/'))) return [rule];
+  const below = <T extends EdgeFilters>(each: T): T => ({ ...each, PrefixRewrite: (each.PrefixRewrite ?? prefix).replace(/\/?$/, '/') });
+  const Backends = rule.Backends.map((backend) => ({ ...backend, Filters: below(backend.Filters) }));
   return [
-    { Match: { ...conditions, PathExact: prefix }, Backends: rule.Backends },
-    { Match: { ...conditions, PathPrefix: `${prefix}/` }, Backends },
+    { ...rule, Match: { ...conditions, PathExact: prefix } },
+    { Match: { ...conditions, PathPrefix: `${prefix}/` }, Backends, ...(Redirect && { Redirect: below(Redirect) }) },
   ];
+}
+
+function redirectOf({ Filters, ResponseFilters }: HttpRouteRule): Pick<EdgeRule, 'Redirect'> {
+  if (Filters.Redirect === undefined) return {};
+  const { Path, StatusCode, ...place } = Filters.Redirect;
+  return {
+    Redirect: {
+      ...place,
+      StatusCode: StatusCode || 302,
+      ...(Path !== '' && { PrefixRewrite: Path }),
+      ...headerFilters([], ResponseFilters.Headers),
+    },
+  };
 }
 
 function routeMatchOf({ Path, Headers, Query, Method }: Match): RouteMatch {
@@ -115,6 +138,7 @@ export function findFilterProblem({ Filters, ResponseFilters }: Filtered): strin
   if (Filters.ExtAuthz?.Enabled) return 'the filter ExtAuthz is not supported';
   if (Filters.ExtProc.length > 0) return 'the filter ExtProc is not supported';
   if (!/^(?:\/[!-~]*)?$/.test(Filters.URLRewrite?.Path ?? '')) return 'URLRewrite must be a path in printable ASCII';
+  if (!REDIRECT_PATH.test(Filters.Redirect?.Path ?? '')) return 'Redirect must have a path in printable ASCII, without a query';
   const modifiers = [...Filters.Headers, ...ResponseFilters.Headers];
   const fields = modifiers.flatMap((each) => [
     ...Object.entries(each.Add),

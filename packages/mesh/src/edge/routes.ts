@@ -51,7 +51,7 @@ export function fitsProtocol(route: GatewayRoute, protocol: string): boolean {
  * checked.
  */
 export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Condition {
-  if (route.services.length === 0)
+  if (route.services.length === 0 && !route.rules.some(({ rule }) => rule.Redirect))
     return falseCondition('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
   if (route.unsupported !== undefined) return falseCondition('Accepted', 'UnsupportedValue', route.unsupported);
   if (route.services.some(({ Name }) => Name === '')) return falseCondition('Accepted', 'InvalidDiscoveryChain', 'serviceName is required');

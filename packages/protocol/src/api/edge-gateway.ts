@@ -32,6 +32,8 @@ export interface EdgeListener {
   /** The virtual hosts, of which no two share a domain. */
   readonly VirtualHosts: readonly EdgeVirtualHost[];
   readonly MaxRequestHeadersKB?: number;
+  /** A host is matched without its port, which a node port or a load balancer makes differ from the listener's. */
+  readonly IgnoresHostPort?: boolean;
 }
 
 export interface EdgeTlsParameters {
@@ -69,8 +71,19 @@ export interface EdgeVirtualHost {
 
 export interface EdgeRule {
   readonly Match: RouteMatch;
-  /** The services among which requests are split. Without any, the rule answers with status 500. */
+  /** The services among which requests are split. Without any, and without a redirect, the rule answers with status 500. */
   readonly Backends: readonly EdgeBackend[];
+  readonly Redirect?: EdgeRedirect;
+}
+
+/** The parts of the new location. Empty ones, and the query, stay those of the request. */
+export interface EdgeRedirect extends Pick<EdgeFilters, 'PrefixRewrite' | 'ResponseHeaders'> {
+  readonly StatusCode: number;
+  readonly Scheme: string;
+  readonly Hostname: string;
+  readonly Port: number;
+  /** The port is that of the scheme, so the location need not name it. */
+  readonly IsDefaultPort?: boolean;
 }
 
 export interface EdgeBackend {

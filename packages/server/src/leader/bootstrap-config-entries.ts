@@ -3,7 +3,7 @@ import { type ConfigEntry, LictorError, type Logger } from '@lictor/protocol';
 import { CONFIG_ENTRY_APPLY, type ConfigEntryApplyBody } from '../fsm/commands/config-entry.ts';
 import { currentNameRule } from '../fsm/config-entries/name-rule.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
-import { requireFeaturesOf } from '../queries/audit-mode.ts';
+import { requireFeaturesOf } from '../queries/entry-features.ts';
 import { isReplicatedKind } from '../replication/config-entries/entries.ts';
 import type { StateReader } from '../state/types.ts';
 

@@ -1,5 +1,4 @@
-import { usesAudit } from '@lictor/mesh/internal';
-import { type AuditScope, type ConfigEntry, LictorError } from '@lictor/protocol';
+import { type AuditScope, LictorError } from '@lictor/protocol';
 import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
@@ -14,9 +13,4 @@ export function auditScopeOf(reader: StateReader, destination: string): AuditSco
 export function requireAuditFeature(reader: StateReader): void {
   if (!hasFeature(reader, 'audit-mode'))
     throw new LictorError('rejected', 'Audit mode can be used once all servers run a version that has it');
-}
-
-/** @throws LictorError `rejected` for an entry that not all servers would understand */
-export function requireFeaturesOf(entry: ConfigEntry, reader: StateReader): void {
-  if (usesAudit(entry)) requireAuditFeature(reader);
 }

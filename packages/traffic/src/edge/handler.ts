@@ -1,17 +1,18 @@
-import { chainBehind, createHostTable, edgeUpstreamId, type Warn } from '@lictor/mesh/internal';
+import { chainBehind, createHostTable, edgeUpstreamId, withoutPort } from '@lictor/mesh/internal';
 import type { RouteMatch } from '@lictor/protocol';
 import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
+import type { HeaderContext } from '../outbound/modify-headers.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
+import { redirectHandler } from './redirect.ts';
 import { type EdgeSettings, edgeFilters } from './request-filters.ts';
 
-export interface EdgeHandlerDeps extends EdgeSettings {
+export interface EdgeHandlerDeps extends EdgeSettings, HeaderContext {
   readonly upstreams: Upstreams;
-  readonly warn: Warn;
   /** Returns the outermost layer, which observes the requests to an upstream. Without an id, it observes the gateway's local replies. */
   observe(upstreamId?: string): HttpLayer;
 }
@@ -40,12 +41,14 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
       const refusal = filter(request);
       if (refusal !== undefined) return localReplyHandler(refusal, deps)(request, response);
     }
-    return (findHost(request.authority) ?? notFound)(request, response);
+    const host = listener.IgnoresHostPort === true ? withoutPort(request.authority) : request.authority;
+    return (findHost(host) ?? notFound)(request, response);
   };
   return listener.Protocol === 'grpc' ? grpcBridge(handle) : handle;
 }
 
-function ruleHandler({ Match, Backends }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
+function ruleHandler({ Match, Backends, Redirect }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
+  if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, deps));
   const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
   const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
   return (request, response) => (handlers[choose(deps.random.float())] ?? localReplyHandler(NO_SERVICE, deps))(request, response);

@@ -1,4 +1,4 @@
-import type { schema } from '@lictor/protocol';
+import type { ConfigEntry, schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
 import {
   boolean,
@@ -29,7 +29,7 @@ const extProc = object({
   Overrides: pointer(object({ Processing: pointer(object({ Request: pointer(processing), Response: pointer(processing) })) })),
 });
 /** `ExtProc`, `ExtAuthz`, `Invert` and a service's `TLS` and `Limits` exist since Consul 2.x. */
-const filters = object({
+const filterFields = {
   Headers: headerFilters,
   URLRewrite: nullPointer(object({ Path: kept(string()) })),
   RetryFilter: nullPointer(
@@ -44,7 +44,10 @@ const filters = object({
   JWT: kept(toggle(gatewayJwt)),
   ExtProc: list(extProc),
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
-});
+};
+const filters = object(filterFields);
+/** Consul has no redirects. */
+const redirect = object({ Scheme: string(), Hostname: string(), Port: integer(), Path: string(), StatusCode: integer() });
 const responseFilters = object({ Headers: headerFilters });
 const queryMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()) });
 const headerMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()), Invert: boolean() });
@@ -63,7 +66,7 @@ export const httpRouteSchema = object({
   Rules: kept(
     list(
       object({
-        Filters: filters,
+        Filters: object({ ...filterFields, Redirect: toggle(redirect) }),
         ResponseFilters: responseFilters,
         Matches: kept(
           list(
@@ -87,6 +90,9 @@ type Rule = HttpRoute['Rules'][number];
 type RouteMatch = Rule['Matches'][number];
 
 const QUERY_MATCHES = ['exact', 'present', 'regex'];
+/** Printable ASCII without `#` and `?`. */
+export const REDIRECT_PATH = /^(?:\/[!"$->@-~]*)?$/;
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
 
 export const httpRoute = defineKind<HttpRoute>({
@@ -107,6 +113,7 @@ export const httpRoute = defineKind<HttpRoute>({
     entry.Rules.forEach((rule, index) => {
       if (rule.Filters.JWT !== undefined) throw rejected('http-route jwt filters are a consul enterprise feature');
       rule.Services.forEach((item, position) => validateGatewayLimits(item.Limits, `Rule[${index}], Services[${position}], Limits: `));
+      validateRedirect(rule, `Rule[${index}], Redirect`);
       rule.Matches.forEach((item, position) => validateMatch(item, `Rule[${index}], Match[${position}]`));
     });
   },
@@ -118,6 +125,22 @@ function normaliseRule(rule: Rule): void {
     if (item.Path.Match === '') item.Path = { Match: 'prefix', Value: '/' };
   }
   for (const service of rule.Services) if (service.Weight <= 0) service.Weight = 1;
+}
+
+export function usesRedirect({ Kind, Rules }: ConfigEntry): boolean {
+  return Kind === 'http-route' && (Rules as Partial<Rule>[] | null | undefined)?.some(({ Filters }) => Filters?.Redirect) === true;
+}
+
+function validateRedirect({ Filters: { Redirect, URLRewrite }, Services }: Rule, where: string): void {
+  if (Redirect === undefined) return;
+  const { Scheme, Hostname, Port, Path, StatusCode } = Redirect;
+  if (Services.length > 0 || URLRewrite?.Path) throw rejected(`${where} cannot be combined with Services or URLRewrite`);
+  if (!['', 'http', 'https'].includes(Scheme)) throw rejected(`${where}, Scheme should be http or https`);
+  if (!/^[\w.-]{0,253}$/.test(Hostname)) throw rejected(`${where}, Hostname ${quote(Hostname)} must be a DNS hostname without a port`);
+  if (Port < 0 || Port > 65_535) throw rejected(`${where}, Port must be from 1 to 65535`);
+  if (!REDIRECT_PATH.test(Path)) throw rejected(`${where}, Path must be a path in printable ASCII, without a query`);
+  if (StatusCode !== 0 && !REDIRECT_STATUSES.includes(StatusCode))
+    throw rejected(`${where}, StatusCode should be one of ${REDIRECT_STATUSES.join(', ')}`);
 }
 
 function validateMatch(item: RouteMatch, where: string): void {

@@ -49,6 +49,7 @@ export class EdgePort {
         trustsForwardedHeaders: new OpaqueConfig(Inbound.Config, warn).flag('trust_forwarded_headers'),
         upstreams,
         random: deps.random,
+        clock: deps.clock,
         warn,
         observe: (id) => (id === undefined ? telemetry.layer('inbound', service) : telemetry.layer('upstream', id)),
       },

@@ -2,7 +2,7 @@ import { type ConfigEntry, type ConfigEntryChange, LictorError } from '@lictor/p
 import { applyBatch, CONFIG_ENTRY_BATCH } from '../../fsm/commands/config-entry-batch.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { hasFeature } from '../../fsm/features.ts';
-import { requireFeaturesOf } from '../../queries/audit-mode.ts';
+import { requireFeaturesOf } from '../../queries/entry-features.ts';
 import type { StateStore } from '../../state/store.ts';
 import { configEntryName } from '../../state/tables/config-entries.ts';
 import type { WriteContext, WriteEndpoints } from '../types.ts';

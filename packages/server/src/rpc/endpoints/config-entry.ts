@@ -22,7 +22,7 @@ import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts'
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { visible } from '../../queries/acl.ts';
-import { requireFeaturesOf } from '../../queries/audit-mode.ts';
+import { requireFeaturesOf } from '../../queries/entry-features.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 import { resolveConfigOf } from './shared/central-config.ts';

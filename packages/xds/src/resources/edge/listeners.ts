@@ -75,7 +75,7 @@ function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: stri
   const name = certificate === undefined ? String(Port) : `${Port}_${certificate}`;
   const manager = normalizeRequests(set, {
     stat_prefix: `ingress_upstream_${name}`,
-    rds: yield* addEdgeRoutes(set, name, VirtualHosts, certificate),
+    rds: yield* addEdgeRoutes(set, name, listener, certificate),
     http_filters: [FAULTS],
     use_remote_address: !set.config.flag('trust_forwarded_headers'),
     preserve_external_request_id: true,

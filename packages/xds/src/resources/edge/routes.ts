@@ -1,23 +1,32 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh/internal';
 import type { RouteMatch } from '@lictor/protocol';
-import type { EdgeBackend, EdgeRule, EdgeVirtualHost } from '@lictor/protocol/internal';
+import type { EdgeBackend, EdgeListener, EdgeRedirect, EdgeRule } from '@lictor/protocol/internal';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
-import { chainRoutes, fractionOf, routeMatch } from '../routes.ts';
+import { chainRoutes, fractionOf, headerEdits, routeMatch } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** The status 421 makes a client that has reused another host's connection open a new one (RFC 9110 section 15.5.20). */
 const MISDIRECTED = directResponse({}, 421);
 
+const REDIRECT_CODES = {
+  301: 'MOVED_PERMANENTLY',
+  302: 'FOUND',
+  303: 'SEE_OTHER',
+  307: 'TEMPORARY_REDIRECT',
+  308: 'PERMANENT_REDIRECT',
+} as const;
+const HOST_WITH_PORT = { Name: ':authority', Regex: String.raw`.*:\d+` };
+
 /** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */
 export function* addEdgeRoutes(
   set: ResourceSet,
   name: string,
-  hosts: readonly EdgeVirtualHost[],
+  { VirtualHosts: hosts, IgnoresHostPort }: EdgeListener,
   certificate: string | undefined,
 ): Steps<HttpManager['rds']> {
   const guards = set.mesh.HTTP?.Incoming?.RequestNormalization?.InsecureDisablePathNormalization ? [] : [REFUSE_HIDDEN_DOTS];
@@ -26,14 +35,15 @@ export function* addEdgeRoutes(
     const own = Certificate === certificate ? yield* mapInSteps(Rules, (rule) => ruleRoutes(set, rule)) : undefined;
     virtual_hosts.push({ name: Name, domains: Domains, routes: own ? [...guards, ...own.flat()] : [MISDIRECTED] });
   }
-  return addRoutes(set, name, { virtual_hosts });
+  return addRoutes(set, name, { virtual_hosts, ignore_port_in_host_matching: IgnoresHostPort });
 }
 
 /**
  * Weighted clusters could not give each backend its own router, rewrite and retries. Envoy compares all fractions of one request with the same
  * random number, so each backend's routes get the sum of the weights up to its own.
  */
-function ruleRoutes(set: ResourceSet, { Match, Backends }: EdgeRule): readonly Route[] {
+function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect }: EdgeRule): readonly Route[] {
+  if (Redirect !== undefined) return redirectRoutes(set, Match, Redirect);
   if (Backends.length === 0) return [directResponse(Match, 500)];
   const total = Backends.reduce((sum, { Weight }) => sum + Weight, 0);
   let covered = 0;
@@ -52,6 +62,25 @@ function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters }
   const [faults] = faultFilters(upstream.settings.faults);
   const typed_per_filter_config = faults?.typed_config && { 'envoy.filters.http.fault': faults.typed_config };
   return chainRoutes(upstream).map((route) => ({ ...route, typed_per_filter_config }));
+}
+
+/** Envoy can replace the port of a request's host, but not drop it. So only such a request is given a port that is the scheme's. */
+function redirectRoutes(set: ResourceSet, match: RouteMatch, redirect: EdgeRedirect): readonly Route[] {
+  const { StatusCode, Scheme, Hostname, Port, IsDefaultPort, PrefixRewrite } = redirect;
+  const routeTo = (own: RouteMatch, port_redirect: number | undefined): Route => ({
+    match: routeMatch(own),
+    redirect: {
+      response_code: REDIRECT_CODES[StatusCode as keyof typeof REDIRECT_CODES],
+      scheme_redirect: Scheme || undefined,
+      host_redirect: Hostname || undefined,
+      port_redirect,
+      [match.PathPrefix === undefined ? 'path_redirect' : 'prefix_rewrite']: PrefixRewrite,
+    },
+    ...headerEdits(redirect, set.warn),
+  });
+  if (IsDefaultPort !== true) return [routeTo(match, Port)];
+  const withPort = Hostname === '' ? [routeTo({ ...match, Header: [...(match.Header ?? []), HOST_WITH_PORT] }, Port)] : [];
+  return [...withPort, routeTo(match, undefined)];
 }
 
 function directResponse(match: RouteMatch, status: number): Route {
