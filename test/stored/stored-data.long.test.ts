@@ -162,9 +162,10 @@ describe.each(RELEASES)('the data that release %s has stored', (release) => {
 
 describe('docs/stored-data.md', () => {
   it('has the versions of the log and of snapshots', () => {
-    const versionIn = (file: string): string => /const VERSION = (\d+);/.exec(readFileSync(join(ROOT, file), 'utf8'))?.[1] ?? '';
-    expect(listedVersions('raft/log/1.log')).toEqual([versionIn('packages/raft/src/storage/log-record.ts')]);
-    expect(listedVersions('raft/snapshots/1')).toEqual([versionIn('packages/raft/src/storage/snapshot-format.ts')]);
+    const versionsIn = (file: string): readonly string[] =>
+      readFileSync(join(ROOT, file), 'utf8').match(/(?<=^const \w*VERSION = )\d+/gm) ?? [];
+    expect(listedVersions('raft/log/1.log')).toEqual(versionsIn('packages/raft/src/storage/log-record.ts'));
+    expect(listedVersions('raft/snapshots/1')).toEqual(versionsIn('packages/raft/src/storage/snapshot-format.ts'));
   });
 });
 

@@ -73,3 +73,4 @@
               numerator: 10000
               denominator: MILLION
           "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
+  ignore_port_in_host_matching: true

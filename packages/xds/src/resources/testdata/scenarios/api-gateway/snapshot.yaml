@@ -230,6 +230,7 @@ Gateway:
                 Set:
                   x-canary: "1"
                 Remove: []
+      IgnoresHostPort: true
     Problems:
     - "tcp-route/db: failed to bind route db to gateway api-gateway: listener https is not a tcp listener"
     Leaf:

@@ -46,6 +46,18 @@
       load_balancing_weight: 1
   policy:
     overprovisioning_factor: 1000000
+- cluster_name: web.default.dc1.internal.CLUSTER.consul
+  endpoints:
+  - lb_endpoints:
+    - endpoint:
+        address:
+          socket_address:
+            address: 127.0.0.1
+            port_value: $PORT0
+      health_status: HEALTHY
+      load_balancing_weight: 1
+  policy:
+    overprovisioning_factor: 1000000
 - cluster_name: destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
   endpoints:
   - lb_endpoints:

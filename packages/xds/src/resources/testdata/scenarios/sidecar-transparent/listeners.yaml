@@ -127,6 +127,13 @@
   - filters:
     - name: envoy.filters.network.tcp_proxy
       typed_config:
+        stat_prefix: upstream.web.default.default.dc1
+        cluster: web.default.dc1.internal.CLUSTER.consul
+        "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    name: service//web
+  - filters:
+    - name: envoy.filters.network.tcp_proxy
+      typed_config:
         stat_prefix: upstream.destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
         cluster: destination.192-0-2-7.bank.default.dc1.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
@@ -157,6 +164,7 @@
         - upgrade_type: websocket
         "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
     name: destination.80.~http
+  - name: ~denied
   listener_filters:
   - name: envoy.filters.listener.original_dst
     typed_config:
@@ -198,6 +206,18 @@
         map:
           VIRTUAL_IP0:
             action:
+              name: ~denied
+              typed_config:
+                value: ~denied
+                "@type": type.googleapis.com/google.protobuf.StringValue
+          VIRTUAL_IP1:
+            action:
+              name: service//web
+              typed_config:
+                value: service//web
+                "@type": type.googleapis.com/google.protobuf.StringValue
+          VIRTUAL_IP2:
+            action:
               name: service//shop
               typed_config:
                 value: service//shop
@@ -208,7 +228,7 @@
               typed_config:
                 value: service//orders
                 "@type": type.googleapis.com/google.protobuf.StringValue
-          VIRTUAL_IP1:
+          VIRTUAL_IP3:
             action:
               name: service//orders
               typed_config:
@@ -220,13 +240,13 @@
               typed_config:
                 value: passthrough~service//ledger
                 "@type": type.googleapis.com/google.protobuf.StringValue
-          VIRTUAL_IP2:
+          VIRTUAL_IP4:
             action:
               name: service//ledger
               typed_config:
                 value: service//ledger
                 "@type": type.googleapis.com/google.protobuf.StringValue
-          VIRTUAL_IP3:
+          VIRTUAL_IP5:
             action:
               name: service//bank
               typed_config:

@@ -71,6 +71,20 @@ Registration:
       Config: null
       MeshGateway:
         Mode: ""
+    - DestinationType: ""
+      DestinationPartition: ""
+      DestinationNamespace: ""
+      DestinationPeer: ""
+      DestinationName: web
+      DestinationPort: ""
+      Datacenter: ""
+      LocalBindAddress: ""
+      LocalBindPort: 0
+      LocalBindSocketPath: ""
+      LocalBindSocketMode: ""
+      Config: null
+      MeshGateway:
+        Mode: ""
     MeshGateway:
       Mode: ""
     Expose:
@@ -292,6 +306,50 @@ Upstreams:
         Weight: 1
         ServerName: shop.default.dc1.internal.CLUSTER.consul
     Error: ""
+  service//web:
+    Config: {}
+    Mirror: ""
+    Chain:
+      ServiceName: web
+      Namespace: default
+      Partition: default
+      Datacenter: dc1
+      Default: true
+      Protocol: tcp
+      StartNode: resolver:web.default.default.dc1
+      Nodes:
+        resolver:web.default.default.dc1:
+          Type: resolver
+          Name: web.default.default.dc1
+          Resolver:
+            ConnectTimeout: 5s
+            Default: true
+            Target: web.default.default.dc1
+      Targets:
+        web.default.default.dc1:
+          ConnectTimeout: 5s
+          ID: web.default.default.dc1
+          Service: web
+          Namespace: default
+          Partition: default
+          Datacenter: dc1
+          MeshGateway: {}
+          Subset: {}
+          TransparentProxy: {}
+          SNI: web.default.dc1.internal.CLUSTER.consul
+          Name: web.default.dc1.internal.CLUSTER.consul
+      AutoVirtualIPs:
+      - 240.0.0.5
+      ManualVirtualIPs: []
+    Endpoints:
+      web.default.default.dc1:
+      - ID: vm/sidecar-transparent
+        Host: 127.0.0.1
+        Port: $PORT0
+        Service: web
+        Datacenter: dc1
+        Weight: 1
+    Error: ""
 Sidecar:
   ExposedChecks: []
   AgentAddress: 127.0.0.1
@@ -317,6 +375,10 @@ Sidecar:
     IsDirect: false
     Addresses:
     - 240.0.0.4
+  - Upstream: service//web
+    IsDirect: false
+    Addresses:
+    - 240.0.0.5
   InterceptedPorts: []
   Destinations:
   - Name: bank
@@ -331,3 +393,22 @@ Sidecar:
       - shop.test
       Port: 80
   TerminatedUpstreams: []
+Denied:
+  Services:
+  - Name: secret
+    IsHttp: false
+    VirtualIP: 240.0.0.6
+    ManualVirtualIPs: []
+  Intentions:
+  - ID: ""
+    Description: ""
+    SourceNS: default
+    SourceName: web
+    DestinationNS: default
+    DestinationName: secret
+    SourceType: consul
+    Action: deny
+    Meta: {}
+    Precedence: 9
+    CreatedAt: ""
+    UpdatedAt: ""
