@@ -174,6 +174,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
         'packages/xds/src/resources/inbound.ts': 'Envoy reads the header after it has written it from the verified certificate',
         'packages/mesh/src/proxy-settings/access-log.ts': 'the default access log shows it beside the real address, as in Consul',
         'packages/traffic/src/edge/request-filters.ts': 'adds the address and scheme that a gateway has seen, and decides nothing by them',
+        'packages/traffic/src/edge/redirect.ts': 'reads the scheme that the listener wrote, or a load balancer that the operator trusts',
         'packages/mesh/src/discovery-chain/match-route.ts': 'lists the headers whose lines Envoy joins',
         'packages/traffic/src/http/forwarded.ts': 'as with Envoy, hashes and variables use what the local application sends; no rule does',
         'packages/traffic/src/http/read-request.ts': 'as with Envoy, routes and variables read the scheme from it; no rule does',
