@@ -13,3 +13,14 @@ export function compactBytes(view: Uint8Array): Uint8Array {
   // The prototype's own method copies also a Buffer, and never into Node's shared pool.
   return 8 * view.length >= 7 * view.buffer.byteLength ? view : Uint8Array.prototype.slice.call(view);
 }
+
+/** Smaller buffers cost the collector little. */
+const MIN_FREED_BYTES = 32 * 1024;
+
+/**
+ * Frees a large buffer at once, and leaves its views empty. V8 frees buffers only when it collects, and the copies of large writes made it collect
+ * the whole heap several times a second. Only the sole owner may call this. A view of a part of a buffer is left alone.
+ */
+export function freeBytes({ buffer, length }: Uint8Array): void {
+  if (length >= MIN_FREED_BYTES && length === buffer.byteLength && buffer instanceof ArrayBuffer) buffer.transfer(0);
+}

@@ -1,7 +1,7 @@
 export { type Backoff, backoffMs, longestBackoffMs, retryAfterMs } from './backoff.ts';
 export { type BatchDelivery, BatchSender, type BatchSenderOptions, type BatchSource } from './batch-sender.ts';
 export { type BlockingQuery, type Cursor, followQuery, type QueryRound } from './blocking-query.ts';
-export { compactBytes, hasAt } from './bytes.ts';
+export { compactBytes, freeBytes, hasAt } from './bytes.ts';
 export { coalesce } from './coalesce.ts';
 export { FairQueue, type FairQueueLimits, type Permit } from './fair-queue.ts';
 export { HASH_RANGE, hashText, rehash } from './hash.ts';

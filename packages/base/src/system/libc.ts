@@ -13,6 +13,7 @@ export interface Libc {
 }
 
 const SOCK_CLOEXEC = 0x80000;
+const POSIX_FADV_DONTNEED = 4;
 
 type ForeignFunction = (...args: readonly unknown[]) => number | bigint;
 type Signature = { readonly arguments: readonly string[]; readonly return: string };
@@ -66,6 +67,18 @@ export function loadMallocTrim(): () => void {
   try {
     const { functions } = loadFfi('Calls of the allocator').dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
     return () => void functions.malloc_trim(0n);
+  } catch {
+    return () => undefined;
+  }
+}
+
+/** Returns the call that removes the synced pages of a file from the page cache. On another system than Linux it does nothing. */
+export function loadDropPageCache(): (file: number) => void {
+  if (process.platform !== 'linux') return () => undefined;
+  try {
+    const signature = { arguments: ['i32', 'i64', 'i64', 'i32'], return: 'i32' };
+    const { functions } = loadFfi('Calls of fadvise').dlopen(null, { posix_fadvise: signature });
+    return (file) => void functions.posix_fadvise(file, 0n, 0n, POSIX_FADV_DONTNEED);
   } catch {
     return () => undefined;
   }

@@ -17,15 +17,15 @@ const KIB = 1024;
 
 /** A write waits in Raft behind all that were admitted before it, so these limits decide how long a quiet caller waits in a storm. */
 export const WRITE_ADMISSION: FairQueueLimits = {
-  sharedBytes: 2048 * KIB,
-  maxBytes: 4096 * KIB,
+  sharedBytes: 4096 * KIB,
+  maxBytes: 8192 * KIB,
   smallBytes: 64 * KIB,
   holdMs: 1000,
   waitMs: 30_000,
   maxWaitingPerCaller: 20_000,
 };
 /** The work of a write apart from its body, as the bytes that cost as much. */
-export const WRITE_OVERHEAD_BYTES = 6 * KIB;
+export const WRITE_OVERHEAD_BYTES = 12 * KIB;
 
 // Errors cross the network with the codes that all releases know, so these two are told from others by their messages, which are Consul's.
 const RETRY_ELSEWHERE = 'rate limit exceeded, try again later or against a different server';

@@ -1,5 +1,5 @@
 import type { Random } from '@lictor/protocol';
-import type { HardState, NodeId, SnapshotMeta, Entry } from './entry.ts';
+import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.ts';
 
 export interface RaftOptions {
   /** This server's id, which is unique in the cluster and never changes. */
@@ -13,7 +13,7 @@ export interface RaftOptions {
    * more than clocks can drift.
    */
   readonly leaseMs: number;
-  /** The maximum size in bytes of the entries in one append. A single larger entry is sent alone. `DEFAULT_LIMITS` has 1 MiB. */
+  /** The maximum size in bytes of the entries in one append. A single larger entry is sent alone. `DEFAULT_LIMITS` has 512 KiB. */
   readonly maxAppendBytes: number;
   /** The maximum number of unacknowledged appends per follower. `DEFAULT_LIMITS` has 256. */
   readonly maxInflight: number;
@@ -47,7 +47,7 @@ export interface RaftDeps {
 export type RaftPorts = RaftDeps;
 
 export const DEFAULT_LIMITS = {
-  maxAppendBytes: 1024 * 1024,
+  maxAppendBytes: 512 * 1024,
   maxInflight: 256,
   maxInflightBytes: 16 * 1024 * 1024,
   maxUncommittedBytes: 64 * 1024 * 1024,

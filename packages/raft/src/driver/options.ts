@@ -21,7 +21,7 @@ export interface NodeOptions extends RaftOptions {
   readonly trailingEntries: number;
   /**
    * The maximum size in bytes of the entries kept before a snapshot. `DEFAULT_NODE_LIMITS` has 64 MiB. Applied entries that no follower in
-   * contact needs leave the memory sooner: beyond a quarter of this, or of the newest snapshot if that is larger.
+   * contact needs leave the memory sooner: beyond a sixteenth of this, or of the newest snapshot if that is larger.
    */
   readonly trailingBytes: number;
   /** The time in ms for which entries are applied before the event loop gets a turn. `DEFAULT_NODE_LIMITS` has 5. */

@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Entry, entryBytes, type SnapshotMeta } from '../core/entry.ts';
-import type { NodeOptions, NodeDeps } from './options.ts';
+import type { NodeDeps, NodeOptions } from './options.ts';
 import type { RecoveredNode } from './recover.ts';
 
 export interface SnapshotterEvents {
@@ -117,7 +117,7 @@ export class Snapshotter {
    * snapshot is a worse replacement for it.
    */
   #offerEviction(): void {
-    const keptBytes = Math.max(this.#options.trailingBytes, this.#latestBytes) / 4;
+    const keptBytes = Math.max(this.#options.trailingBytes, this.#latestBytes) / 16;
     if (this.#hasFailed || this.#bytes - this.#bytesAtEviction < keptBytes / 4) return;
     this.#bytesAtEviction = this.#bytes;
     const mark = this.#marks.findLast(({ bytes }) => this.#bytes - bytes > keptBytes);

@@ -38,6 +38,23 @@ async function fill(store: DiskLogStore): Promise<void> {
 }
 
 describe('large entries', () => {
+  it.each([true, false])('stay whole, and their records are freed only if the disk copies them (%s)', async (copiesBytes) => {
+    const disk = levelDisk((await createFolder()).folder, undefined, () => true);
+    const written: Uint8Array[] = [];
+    const write: typeof disk.write = (batch) => {
+      written.push(...batch.puts.map(({ bytes }) => bytes));
+      return disk.write(batch);
+    };
+    const store = new DiskLogStore({ ...disk, write, copiesBytes });
+    const entries = [entry(1)];
+    await store.load();
+    await store.write({ hardState, entries });
+    await store.close();
+    expect(written.at(-1)?.length === 0).toBe(copiesBytes);
+    expect(describeAll([...entries, ...(await store.load()).entries])).toEqual(describeAll([entry(1), entry(1)]));
+    await store.close();
+  });
+
   it('stay in LevelDB until files are allowed, and are read from files also when they are not', async () => {
     const [before, after] = [await createFolder(), await createFolder()];
     await fill(before.open(false));

@@ -1,9 +1,9 @@
-import { open, readdir, rm } from 'node:fs/promises';
+import { type FileHandle, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftError } from '../core/errors.ts';
 import type { LogDisk, StoredRecord } from './log-disk.ts';
 import { decodeReference, encodeReference, type Reference } from './log-record.ts';
-import { syncFolder } from './system-files.ts';
+import { syncAndDropCache, syncFolder } from './system-files.ts';
 
 /** From this size on, a further sync costs less than LevelDB does. */
 const LARGE_BYTES = 128 * 1024;
@@ -16,7 +16,7 @@ const SUFFIX = '.entries';
  * 1. A file is durable before its references are written, and never changes. So a batch is as atomic as LevelDB makes it.
  * 2. A file is removed only after its last reference is durably gone. What a crash has left is removed after the next write.
  *
- * @param level its removals must be durable when they resolve
+ * @param level its removals must be durable when they resolve, and it must copy the bytes that it keeps
  * @param mayWrite whether new files may be written, which earlier releases cannot read
  */
 export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => boolean): LogDisk {
@@ -51,14 +51,9 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   }
 
   async function writeFile(file: number, records: readonly StoredRecord[]): Promise<void> {
-    const parts = records.map(({ bytes }) => bytes);
     const handle = await open(pathOf(file), 'wx', 0o600);
     try {
-      const { bytesWritten } = await handle.writev(parts);
-      // A write that ends early does not say why. That of the rest does.
-      const isShort = bytesWritten < parts.reduce((sum, { length }) => sum + length, 0);
-      if (isShort) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
-      await Promise.all([handle.sync(), syncFolder(folder)]);
+      await Promise.all([writeRecords(handle, records), syncFolder(folder)]);
     } catch (thrown) {
       remove(file);
       throw thrown;
@@ -68,6 +63,8 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   }
 
   return {
+    copiesBytes: true,
+
     async open() {
       await level.open();
       lastFile = (await listFiles(folder)).reduce((last, file) => Math.max(last, file), lastFile);
@@ -118,6 +115,15 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
 
     locateDamage: async () => reading ?? (await level.locateDamage?.()) ?? folder,
   };
+}
+
+async function writeRecords(handle: FileHandle, records: readonly StoredRecord[]): Promise<void> {
+  const parts = records.map(({ bytes }) => bytes);
+  const { bytesWritten } = await handle.writev(parts);
+  // A write that ends early does not say why. That of the rest does.
+  const isShort = bytesWritten < parts.reduce((sum, { length }) => sum + length, 0);
+  if (isShort) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
+  await syncAndDropCache(handle);
 }
 
 async function listFiles(folder: string): Promise<readonly number[]> {

@@ -16,6 +16,8 @@ export interface RecordBatch {
  * state of the log itself.
  */
 export interface LogDisk {
+  /** Whether `write` needs the bytes of its records no longer when it has resolved, so that their memory may be freed. Default: false. */
+  readonly copiesBytes?: boolean;
   /** Creates missing files. Idempotent. Whatever `read` returns afterwards is durable, even if its sync had failed before. */
   open(): Promise<void>;
   /** Returns the records in index order, several at a time. */

@@ -1,3 +1,4 @@
+import { freeBytes } from '@lictor/base';
 import type { Entry, HardState } from '../core/entry.ts';
 import { ADVICE, RaftError } from '../core/errors.ts';
 import type { LogStore, StoredLog } from '../driver/ports.ts';
@@ -66,6 +67,7 @@ export class DiskLogStore implements LogStore {
     const lastChecksum = entries.length === 0 ? before.lastChecksum : previous;
     const state: LogState = { hardState: hardState ?? before.hardState, lastIndex, lastChecksum };
     await this.#commit(state, puts, indexes(lastIndex + 1, before.lastIndex));
+    if (this.#disk.copiesBytes === true) for (const { bytes } of puts) freeBytes(bytes);
     if (first === undefined) return;
     if (before.lastIndex === 0) this.#firstIndex = first;
     // Change the list in place: it may have a million items, and most writes add one.

@@ -13,6 +13,8 @@ export interface SnapshotFiles {
 }
 
 export interface SnapshotFile {
+  /** Whether `append` needs its bytes no longer when it has resolved, so that their memory may be freed. Default: false. */
+  readonly copiesBytes?: boolean;
   append(bytes: Uint8Array): Promise<void>;
   sync(): Promise<void>;
   close(): Promise<void>;

@@ -1,3 +1,4 @@
+import { freeBytes } from '@lictor/base';
 import type { Logger } from '@lictor/protocol';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
@@ -11,7 +12,7 @@ const NAME = /^snapshot-(\d{20})-(\d{20})$/;
 const WRITING = 'writing.tmp';
 const KEPT = 2;
 /** A snapshot is synced after this many bytes. One sync of a whole large file would keep the disk from the log's syncs for as long as it takes. */
-const SYNC_BYTES = 4 * 1024 * 1024;
+const SYNC_BYTES = 2 * 1024 * 1024;
 
 export interface SnapshotStoreOptions {
   /** The maximum size in bytes of a snapshot that another server sends. Default: 16 GiB. */
@@ -64,7 +65,11 @@ export class FileSnapshotStore implements SnapshotStore {
       await file.append(encoder.header(meta));
       let unsyncedBytes = 0;
       for await (const bytes of state) {
-        for (let at = 0; at < bytes.length; at += MAX_DATA_BYTES) await file.append(encoder.data(bytes.subarray(at, at + MAX_DATA_BYTES)));
+        for (let at = 0; at < bytes.length; at += MAX_DATA_BYTES) {
+          const frame = encoder.data(bytes.subarray(at, at + MAX_DATA_BYTES));
+          await file.append(frame);
+          if (file.copiesBytes === true) freeBytes(frame);
+        }
         unsyncedBytes += bytes.length;
         if (unsyncedBytes < SYNC_BYTES) continue;
         await file.sync();

@@ -1,9 +1,12 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { lazyValue } from '@lictor/base';
+import { loadDropPageCache } from '@lictor/base/system';
 import type { SnapshotFiles } from './snapshot-files.ts';
 
 const READ_BYTES = 256 * 1024;
+const dropPageCache = lazyValue(loadDropPageCache);
 
 /** Snapshot files in a real folder. */
 export function systemFiles(folder: string): SnapshotFiles {
@@ -34,8 +37,9 @@ export function systemFiles(folder: string): SnapshotFiles {
         throw thrown;
       });
       return {
+        copiesBytes: true,
         append: (bytes) => file.writeFile(bytes),
-        sync: () => file.sync(),
+        sync: () => syncAndDropCache(file),
         close: () => file.close(),
       };
     },
@@ -45,6 +49,12 @@ export function systemFiles(folder: string): SnapshotFiles {
     },
     remove: (name) => rm(join(folder, name), { force: true }),
   };
+}
+
+/** Syncs a file that is seldom read. The next write so uses the same pages again, where new ones cost a sixth of the processor time of large writes. */
+export async function syncAndDropCache(file: FileHandle): Promise<void> {
+  await file.sync();
+  dropPageCache()(file.fd);
 }
 
 /** Without this sync, a crash could undo the creation or renaming of a file. */

@@ -1,6 +1,6 @@
 import { compactBytes } from '@lictor/base';
 import { MSGPACK_OPTIONS } from '@lictor/protocol/internal';
-import { Packr } from 'msgpackr/pack';
+import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import type { Entry, EntryKind, Membership, SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import { decodeMembership, encodeMembership } from '../core/membership.ts';
@@ -29,8 +29,9 @@ const TYPES: readonly MessageType[] = [
 ];
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'membership'];
 
+/** The caller owns the frame, and may free it. */
 export function encodeFrame(messages: readonly Message[]): Buffer {
-  return packr.pack(messages.map(toList));
+  return Buffer.from(packr.pack(messages.map(toList), RESET_BUFFER_MODE));
 }
 
 /** @throws RaftError `corrupt`; the caller should then close the connection */

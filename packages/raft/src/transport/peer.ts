@@ -1,10 +1,11 @@
 import * as grpc from '@grpc/grpc-js';
+import { freeBytes } from '@lictor/base';
 import type { Clock, Logger, Metrics } from '@lictor/protocol';
 import { entryBytes, type NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';
-import { CommitNotices } from './commit-notices.ts';
 import { encodeFrame, MAX_MESSAGES } from './codec.ts';
+import { CommitNotices } from './commit-notices.ts';
 import { EXCHANGE } from './protocol.ts';
 import { sendSnapshot } from './snapshot-stream.ts';
 
@@ -19,8 +20,11 @@ interface PeerOptions {
  * needs.
  */
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
-/** Messages of one turn of the event loop are sent as one frame of up to this size. */
-const FRAME_BYTES = 2 * 1024 * 1024;
+/**
+ * Messages of one turn of the event loop are sent as one frame of up to this size. A large value so has a frame of its own, which the follower's
+ * state can share instead of copying it.
+ */
+const FRAME_BYTES = 512 * 1024;
 const MESSAGE_BYTES = 64;
 const RETRY_MS = 100;
 
@@ -127,7 +131,10 @@ export class Peer {
       this.#drop();
       return;
     }
-    while (this.#queue.length > 0 && !this.#isBlocked) this.#isBlocked = !stream.write(encodeFrame(this.#takeFrame()));
+    while (this.#queue.length > 0 && !this.#isBlocked) {
+      const frame = encodeFrame(this.#takeFrame());
+      this.#isBlocked = !stream.write(frame, () => freeBytes(frame));
+    }
   }
 
   #takeFrame(): readonly Message[] {

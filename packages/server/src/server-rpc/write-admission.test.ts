@@ -28,11 +28,11 @@ describe('a storm of writes from other agents', () => {
     const call = (method: string, name: string, token: string) =>
       peers.client.call(peers.address, method, [name, Buffer.alloc(LARGE)], { token: new Secret(token) });
     const storm = Array.from({ length: 20 }, () => call('KVS.Apply', 'held', 'storm'));
-    await expect.poll(() => seen).toHaveLength(4);
+    await expect.poll(() => seen).toHaveLength(8);
     await call('KVS.Apply', 'other', 'other');
     await call('Session.Renew', 'renewal', 'storm');
     await call('KVS.Get', 'read', 'storm');
-    expect(seen).toEqual(['held', 'held', 'held', 'held', 'other', 'renewal', 'read']);
+    expect(seen).toEqual([...Array<string>(8).fill('held'), 'other', 'renewal', 'read']);
     commit();
     expect(await Promise.all(storm)).toEqual(storm.map(() => 'done'));
   });
@@ -42,7 +42,7 @@ describe('a storm of writes from other agents', () => {
     const admit = admitWrites(handler, { ...QUIET, clock: new FakeClock() });
     for (let agent = 0; agent < 40; agent++) void admit({ method: 'KVS.Apply', request: ['held'], options: {} }, `agent-${agent}`, LARGE);
     await admit({ method: 'Catalog.Register', request: ['quiet'], options: {} }, 'quiet', 1000);
-    expect(seen).toEqual([...Array<string>(9).fill('held'), 'quiet']);
+    expect(seen).toEqual([...Array<string>(17).fill('held'), 'quiet']);
   });
 
   it('leaves out a write that was cancelled while it waited, and refuses one that has waited for 30 s', async () => {
@@ -50,7 +50,7 @@ describe('a storm of writes from other agents', () => {
     const clock = new FakeClock();
     const admit = admitWrites(handler, { ...QUIET, clock });
     const write = (name: string, options = {}) =>
-      admit({ method: 'KVS.Apply', request: [name], options }, 'agent', 4 * LARGE).catch((error: unknown) => error as never);
+      admit({ method: 'KVS.Apply', request: [name], options }, 'agent', 8 * LARGE).catch((error: unknown) => error as never);
     void write('held');
     const cancelled = write('cancelled', { signal: AbortSignal.abort() });
     const [last] = Array.from({ length: 40 }, () => write('held')).toReversed();

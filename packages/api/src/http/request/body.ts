@@ -1,3 +1,5 @@
+import { IncomingMessage } from 'node:http';
+import { freeBytes } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import type { RequestMessage } from '../exchange.ts';
 
@@ -34,10 +36,18 @@ export function readBody(
       }
       chunks.push(chunk);
     };
-    const onEnd = (): void => settle(() => resolve(chunks.length === 1 && chunks[0] !== undefined ? chunks[0] : Buffer.concat(chunks)));
+    const onEnd = (): void => settle(() => resolve(joinChunks(chunks, message)));
     const onBroken = (): void => settle(() => reject(new LictorError('cancelled', 'request body was cut off')));
     message.on('data', onData).on('end', onEnd).on('error', onBroken).on('close', onBroken);
   });
+}
+
+function joinChunks(chunks: readonly Buffer[], message: RequestMessage): Buffer {
+  if (chunks.length === 1 && chunks[0] !== undefined) return chunks[0];
+  const body = Buffer.concat(chunks);
+  // Node's parser of HTTP/1 makes a buffer for each chunk, which nobody else has.
+  if (message instanceof IncomingMessage) for (const chunk of chunks) freeBytes(chunk);
+  return body;
 }
 
 /** Undefined when the body is chunked; 0 when there is none. */

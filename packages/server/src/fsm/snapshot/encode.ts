@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
+import { encodeMsgpack, encodeMsgpackTemporarily } from '../../msgpack/codec.ts';
 import type { StateSnapshot } from '../../state/store.ts';
 import { entryPrefix, type IndexState, type TableState } from '../../state/table-state.ts';
-import { encodeMsgpack } from '../../msgpack/codec.ts';
 import {
   type BucketsRecord,
   endRecord,
@@ -93,7 +93,8 @@ function bucketsRecord(name: string, buckets: BucketsRecord['Buckets']): Buckets
 /** Collects records into slices and computes the checksum over all slices. */
 class SliceSink {
   checksum = 0;
-  #parts: Uint8Array[] = [];
+  /** It is used again for each slice, so that large rows leave little garbage. */
+  #buffer = Buffer.allocUnsafeSlow(2 * SLICE_BYTES);
   #bytes = 0;
 
   get isFull(): boolean {
@@ -101,18 +102,19 @@ class SliceSink {
   }
 
   raw(bytes: Uint8Array): void {
-    this.#parts.push(bytes);
-    this.#bytes += bytes.length;
+    const end = this.#bytes + bytes.length;
+    if (end > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], end + SLICE_BYTES);
+    this.#buffer.set(bytes, this.#bytes);
+    this.#bytes = end;
   }
 
   record(type: number, value: unknown): void {
     this.raw(Uint8Array.of(type));
-    this.raw(encodeMsgpack(value));
+    this.raw(encodeMsgpackTemporarily(value));
   }
 
   take(): Uint8Array {
-    const slice = Buffer.concat(this.#parts, this.#bytes);
-    this.#parts = [];
+    const slice = Buffer.from(this.#buffer.subarray(0, this.#bytes));
     this.#bytes = 0;
     this.checksum = crc32(slice, this.checksum);
     return slice;
