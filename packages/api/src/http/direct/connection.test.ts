@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { WriteBatch } from '@lictor/base/system';
+import { SliceQueue, systemClock, WriteBatch } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../testing/http.ts';
 import { sendRaw } from '../../testing/raw-http.ts';
@@ -38,23 +38,39 @@ describe('a connection of the API', () => {
 });
 
 /** A connection on a socket in memory, whose client reads only when the test says so. */
-function connect(serve: DirectOptions['serve']) {
+function connect(serve: DirectOptions['serve'], handOver: DirectOptions['handOver'] = () => expect.unreachable()) {
   const unwritten: (() => void)[] = [];
   const timeouts: number[] = [];
   const duplex = new Duplex({ read: () => undefined, write: (_chunk, _encoding, done) => void unwritten.push(done), highWaterMark: 1024 });
   const socket = Object.assign(duplex, { setTimeout: (ms: number) => timeouts.push(ms), destroySoon: () => duplex.destroy() });
   const limits = { maxHeaderBytes: 65_536, firstRequestMs: 30, keepAliveMs: 120 };
-  const options = { ...limits, serve, writes: new WriteBatch(), handOver: () => expect.unreachable(), lastLines: () => '\r\n' };
+  const queues = { writes: new WriteBatch(), handOvers: new SliceQueue(systemClock) };
+  const options = { ...limits, ...queues, serve, handOver, lastLines: () => '\r\n' };
   const connection = new DirectConnection(socket as unknown as Socket, options, () => undefined);
   const receive = (text: string): Promise<unknown> => {
     socket.push(text);
     return once(socket, 'data');
   };
-  return { connection, socket, timeouts, unwritten, receive };
+  return { ...queues, connection, socket, timeouts, unwritten, receive };
 }
 
 describe('a direct connection', () => {
   const answer = new Answer(200, [], 'x'.repeat(2000));
+
+  it.each([true, false])('hands a large request over in a later turn, once and whole, if its client has stayed (%s)', async (hasStayed) => {
+    const request = `PUT /v1/kv/large HTTP/1.1\r\nHost: agent\r\nContent-Length: 500000\r\n\r\n${'x'.repeat(60_000)}`;
+    const handed: string[] = [];
+    const { socket, handOvers, receive } = connect(
+      () => expect.unreachable(),
+      (given) => void handed.push(String(given.read())),
+    );
+    await receive(request);
+    socket.emit('drain');
+    expect([handed, socket.isPaused()]).toEqual([[], true]);
+    if (!hasStayed) socket.destroy();
+    await handOvers.turn();
+    expect(handed).toEqual(hasStayed ? [request] : []);
+  });
 
   it('stops serving and reading while its client does not read', async () => {
     let served = 0;

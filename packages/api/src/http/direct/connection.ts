@@ -1,9 +1,12 @@
 import type { Socket } from 'node:net';
-import { isMovable, type WriteBatch } from '@lictor/base/system';
+import { isMovable, type SliceQueue, type WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
 import { writeLong } from '../reply/write-long.ts';
 import { type ReadRequest, RequestReader } from './request-reader.ts';
+
+/** From this size of its first bytes on, a request costs `node:http` about a millisecond, and 200 of them held up other callers for 250 ms. */
+const LARGE_READ_BYTES = 32 * 1024;
 
 export interface DirectOptions {
   readonly maxHeaderBytes: number;
@@ -15,6 +18,8 @@ export interface DirectOptions {
   readonly serve: (message: WholeMessage, responder: Responder) => boolean;
   /** Gives the socket to `node:http` for the rest of its life. */
   readonly handOver: (socket: Socket) => void;
+  /** Spreads the hand-overs of many large requests over several turns of the event loop. */
+  readonly handOvers: SliceQueue;
   /** The lines that end the head of an answer, with the empty one. */
   readonly lastLines: (isLast: boolean) => string;
   /** Is told when the connection's last `streak` requests all had kept answers, of which `count` are new. */
@@ -33,6 +38,7 @@ export class DirectConnection {
   /** The request that waits for its answer. */
   #open: DirectResponder | undefined;
   #isServing = false;
+  #isLeaving = false;
   /** How many requests in a row were answered at once, which only kept answers are. */
   #streak = 0;
 
@@ -134,12 +140,14 @@ export class DirectConnection {
     this.#isServing = false;
     const hasRest = start < bytes.length && socket.writable;
     if (hasRest) socket.pause().unshift(bytes.subarray(start));
-    if (!isPlain) this.#handOver();
+    if (!isPlain && bytes.length >= LARGE_READ_BYTES) this.#handOverInTurn();
+    else if (!isPlain) this.#handOver();
     else if (!hasRest) this.#awaitNext();
     if (this.#streak > streakBefore) this.#options.onStreak?.(this, this.#streak, this.#streak - streakBefore);
   }
 
   #awaitNext(): void {
+    if (this.#isLeaving) return;
     if (!this.socket.readableEnded) this.socket.resume();
     else if (this.#open === undefined) this.socket.destroySoon();
   }
@@ -147,6 +155,14 @@ export class DirectConnection {
   #begin({ method, url, headers, body }: ReadRequest): boolean {
     const { socket } = this;
     return this.#options.serve({ method, url, headers, socket, body }, (this.#open = new DirectResponder(this, socket)));
+  }
+
+  /** The socket stays paused with its unread bytes, and keeps the listeners that notice its end. */
+  #handOverInTurn(): void {
+    this.#isLeaving = true;
+    void this.#options.handOvers.turn().then(() => {
+      if (!this.socket.destroyed) this.#handOver();
+    });
   }
 
   #handOver(): void {

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { WriteBatch } from '@lictor/base/system';
+import { SliceQueue, WriteBatch } from '@lictor/base/system';
 import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
 import { LastLines } from './last-lines.ts';
@@ -39,6 +39,7 @@ export class DirectConnections {
       firstRequestMs: server.headersTimeout,
       keepAliveMs: server.keepAliveTimeout,
       handOver: (socket) => parsers.forEach((parser) => parser.call(server, socket)),
+      handOvers: new SliceQueue(clock),
       lastLines: (isLast) => lastLines.of(isLast),
     };
     const readmit: Readmit = (socket, unread) => this.#add(socket, lending).continueWith(unread);
