@@ -1,8 +1,8 @@
-import { mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { type FileHandle, mkdtemp, open as openFile, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Entry } from '../core/entry.ts';
 import { withEntryFiles } from './entry-files.ts';
 import { levelDisk } from './level-disk.ts';
@@ -29,10 +29,12 @@ async function createFolder() {
   return { folder, files, open };
 }
 
-/** Writes entries 1 and 2 in one batch, and 3 in another. */
+/** Writes entries 1 and 2 into one file, and 3 into another. */
 async function fill(store: DiskLogStore): Promise<void> {
   await store.load();
-  await store.write({ hardState, entries: [entry(1), entry(2)] });
+  for (const index of [1, 2]) await store.write({ hardState, entries: [entry(index)] });
+  await store.close();
+  await store.load();
   await store.write({ hardState, entries: [entry(3)] });
   await store.close();
 }
@@ -67,6 +69,36 @@ describe('large entries', () => {
     }
   });
 
+  it('share a file up to 16 MiB, which goes with its last entry', async () => {
+    const { files, open } = await createFolder();
+    const store = open();
+    await store.load();
+    const entries = Array.from({ length: 40 }, (_, position) => entry(position + 1, 1_000_000));
+    for (const one of entries) await store.write({ hardState, entries: [one] });
+    expect(await files()).toEqual(['1.entries', '2.entries', '3.entries']);
+    await store.trim(33);
+    await store.close();
+    expect(await files()).toEqual(['2.entries', '3.entries']);
+    expect(describeAll((await store.load()).entries)).toEqual(describeAll(entries.slice(33)));
+    await store.close();
+  });
+
+  it('keep the earlier batches of a file when the disk fails in a later one, which gives its room back', async () => {
+    const { folder, open } = await createFolder();
+    const store = open();
+    await store.load();
+    await store.write({ hardState, entries: [entry(1)] });
+    const file = join(folder, '1.entries');
+    await using handle = await openFile(file);
+    const sync = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync').mockRejectedValueOnce(new Error('ENOSPC'));
+    onTestFinished(() => sync.mockRestore());
+    await expect(store.write({ hardState, entries: [entry(2)] })).rejects.toThrow('ENOSPC');
+    await store.close();
+    expect((await stat(file)).size).toBeLessThan(LARGE + 8192);
+    expect(describeAll((await store.load()).entries)).toEqual(describeAll([entry(1)]));
+    await store.close();
+  });
+
   it('equal a plain list among small ones after any writes, trims and restarts, and leave no file that nothing refers to', async () => {
     const step = fc.record({
       what: fc.constantFrom('write', 'write', 'trim', 'clear', 'reopen'),
@@ -78,6 +110,7 @@ describe('large entries', () => {
       const store = open();
       await store.load();
       let list: Entry[] = [];
+      const reopenings: number[] = [];
       for (const [term, { what, back, sizes }] of [...steps, { what: 'reopen', back: 0, sizes: [] }].entries()) {
         const last = list.at(-1)?.index ?? 0;
         if (what === 'write') {
@@ -93,8 +126,14 @@ describe('large entries', () => {
           list = [];
         } else {
           await store.close();
-          expect(await files()).toHaveLength(new Set(list.filter(({ data }) => data.length >= LARGE).map((large) => large.term)).size);
           expect(describeAll((await store.load()).entries)).toEqual(describeAll(list));
+          await store.write({ hardState, entries: [] });
+          await store.close();
+          // The entries of one opening share a file.
+          reopenings.push(term);
+          const large = list.filter(({ data }) => data.length >= LARGE);
+          expect(await files()).toHaveLength(new Set(large.map((kept) => reopenings.find((at) => at > kept.term))).size);
+          await store.load();
         }
       }
       await store.close();
@@ -120,7 +159,7 @@ describe('large entries', () => {
   it.each<[string, (file: string) => Promise<void>]>([
     ['is missing', rm],
     ['is cut off', (file) => truncate(file, LARGE + 100)],
-    ['has a changed byte', async (file) => writeFile(file, (await readFile(file)).fill(0, LARGE + 100, LARGE + 101))],
+    ['has a changed byte', async (file) => writeFile(file, (await readFile(file)).fill(0, 1.5 * LARGE, 1.5 * LARGE + 1))],
   ])('name their file when it %s, and the other files stay', async (_what, damage) => {
     const { folder, files, open } = await createFolder();
     await fill(open());

@@ -7,14 +7,27 @@ import { syncAndDropCache, syncFolder } from './system-files.ts';
 
 /** From this size on, a further sync costs less than LevelDB does. */
 const LARGE_BYTES = 128 * 1024;
+/** A file takes batches until it has this size. Creating and removing one for each batch cost a tenth of the processor time. */
+const FILE_BYTES = 16 * 1024 * 1024;
+/** A batch begins at a multiple of this, so that a write torn by a power cut touches no block of an earlier one. */
+const BLOCK_BYTES = 4096;
 const SUFFIX = '.entries';
 
+type Place = Omit<Reference, 'length'>;
+
+interface OpenFile {
+  readonly file: number;
+  readonly handle: FileHandle;
+  /** The offset of the next batch. */
+  end: number;
+}
+
 /**
- * Keeps the large records of each batch in a file beside LevelDB's, and only references to them in LevelDB. LevelDB writes and checksums all
+ * Keeps large records in files beside LevelDB's, and only references to them in LevelDB. LevelDB writes and checksums all
  * that it holds three times, which took 40 % of the processor time of large writes.
  *
- * 1. A file is durable before its references are written, and never changes. So a batch is as atomic as LevelDB makes it.
- * 2. A file is removed only after its last reference is durably gone. What a crash has left is removed after the next write.
+ * 1. A record is durable before its reference is written, and files only grow. So a batch is as atomic as LevelDB makes it.
+ * 2. A file is removed only after its last reference is durably gone. What an earlier opening has left is removed after the next write.
  *
  * @param level its removals must be durable when they resolve, and it must copy the bytes that it keeps
  * @param mayWrite whether new files may be written, which earlier releases cannot read
@@ -25,6 +38,8 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   /** The files that may have lost their last reference. */
   const released = new Set<number>();
   let lastFile = 0;
+  /** The file that takes the next batch. It is not removed. */
+  let current: OpenFile | undefined;
   let removing = Promise.resolve();
   /** The file whose record the caller of `read` has taken last. */
   let reading: string | undefined;
@@ -46,19 +61,35 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   function removeUnused(): void {
     if (released.size === 0) return;
     for (const file of fileOf.values()) released.delete(file);
-    for (const file of released) remove(file);
-    released.clear();
+    for (const file of released) {
+      if (file === current?.file) continue;
+      released.delete(file);
+      remove(file);
+    }
   }
 
-  async function writeFile(file: number, records: readonly StoredRecord[]): Promise<void> {
-    const handle = await open(pathOf(file), 'wx', 0o600);
+  async function closeCurrent(): Promise<void> {
+    const closing = current?.handle.close();
+    current = undefined;
+    await closing;
+  }
+
+  /** Returns the place of the first record. */
+  async function append(records: readonly StoredRecord[]): Promise<Place> {
+    if (current !== undefined && current.end >= FILE_BYTES) await closeCurrent();
+    current ??= { file: ++lastFile, handle: await open(pathOf(lastFile), 'wx', 0o600), end: 0 };
+    const target = current;
+    const { file, handle, end: offset } = target;
     try {
-      await Promise.all([writeRecords(handle, records), syncFolder(folder)]);
+      const [end] = await Promise.all([writeRecords(handle, records, offset), offset === 0 && syncFolder(folder)]);
+      target.end = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES;
+      return { file, offset };
     } catch (thrown) {
-      remove(file);
+      // The disk may be full, so the batch gives its room back.
+      if (offset === 0) remove(file);
+      else await handle.truncate(offset).catch(() => undefined);
+      await closeCurrent();
       throw thrown;
-    } finally {
-      await handle.close();
     }
   }
 
@@ -93,12 +124,11 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
 
     async write({ puts, deletes }) {
       const large = puts.filter(isLarge);
-      const file = large.length > 0 && mayWrite() ? ++lastFile : undefined;
-      if (file !== undefined) await writeFile(file, large);
-      await level.write({ puts: file === undefined ? puts : withReferences(puts, file), deletes });
+      const place = large.length > 0 && mayWrite() ? await append(large) : undefined;
+      await level.write({ puts: place === undefined ? puts : withReferences(puts, place), deletes });
       for (const index of deletes) release(index);
       for (const { index } of puts) release(index);
-      if (file !== undefined) for (const { index } of large) fileOf.set(index, file);
+      if (place !== undefined) for (const { index } of large) fileOf.set(index, place.file);
       removeUnused();
     },
 
@@ -109,7 +139,7 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
     },
 
     async close() {
-      await removing;
+      await Promise.allSettled([removing, closeCurrent()]);
       await level.close();
     },
 
@@ -117,13 +147,15 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   };
 }
 
-async function writeRecords(handle: FileHandle, records: readonly StoredRecord[]): Promise<void> {
+/** Returns the offset after the last record, when all are durable. */
+async function writeRecords(handle: FileHandle, records: readonly StoredRecord[], offset: number): Promise<number> {
   const parts = records.map(({ bytes }) => bytes);
-  const { bytesWritten } = await handle.writev(parts);
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  let written = (await handle.writev(parts, offset)).bytesWritten;
   // A write that ends early does not say why. That of the rest does.
-  const isShort = bytesWritten < parts.reduce((sum, { length }) => sum + length, 0);
-  if (isShort) await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
+  while (written < length) written += (await handle.writev([Buffer.concat(parts).subarray(written)], offset + written)).bytesWritten;
   await syncAndDropCache(handle);
+  return offset + length;
 }
 
 async function listFiles(folder: string): Promise<readonly number[]> {
@@ -135,8 +167,8 @@ function isLarge({ bytes }: StoredRecord): boolean {
   return bytes.length >= LARGE_BYTES;
 }
 
-function withReferences(records: readonly StoredRecord[], file: number): readonly StoredRecord[] {
-  let end = 0;
+function withReferences(records: readonly StoredRecord[], { file, offset }: Place): readonly StoredRecord[] {
+  let end = offset;
   return records.map((record) => {
     if (!isLarge(record)) return record;
     const { length } = record.bytes;
