@@ -235,7 +235,8 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     for (const kind of ['mesh', 'terminating', 'api', 'ingress']) await soon(() => health(`${kind}-gateway`)).toHaveLength(1);
     const [{ Service } = { Service: {} }] = (await servers.health.service('mesh-gateway')).value;
     expect(Service).toMatchObject({ Kind: 'mesh-gateway', TaggedAddresses: { wan: { Address: '192.168.0.1', Port: 443 } } });
-    expect((await logIn(api)).TemplatedPolicies).toMatchObject([{ TemplateName: 'builtin/api-gateway' }]);
+    const { ServiceIdentities, TemplatedPolicies, Policies } = await logIn(api);
+    expect([ServiceIdentities, TemplatedPolicies ?? [], Policies ?? []]).toMatchObject([[{ ServiceName: 'api-gateway' }], [], []]);
     const rulesOfToken = async ({ AccessorID }: ApiToken) =>
       (await servers.acl.tokens.readExpanded(AccessorID)).value.ExpandedPolicies?.[0]?.Rules;
     expect(await rulesOfToken(await logIn(mesh))).toContain('mesh = "write"');

@@ -93,6 +93,7 @@ export {
   ingressGatewayConfig,
   type IngressPlace,
   memoised,
+  READABLE_BY_GATEWAY,
   reconcileGateways,
   withoutPort,
 } from './edge/index.ts';

@@ -23,6 +23,6 @@ export function entryNameOf(...parts: readonly (string | number)[]): string {
 }
 
 /** Returns the common fields of an entry. Its meta leads readers to the object from which it was made. */
-export function entryHead(Kind: ConfigEntryKind, Name: string, source: KubeObject): GatewayEntry {
-  return { Kind, Name, Meta: { 'k8s-namespace': namespaceOf(source), 'k8s-name': source.metadata.name } };
+export function entryHead(Kind: ConfigEntryKind, Name: string, source: KubeObject, meta: object = {}): GatewayEntry {
+  return { Kind, Name, Meta: { 'k8s-namespace': namespaceOf(source), 'k8s-name': source.metadata.name, ...meta } };
 }

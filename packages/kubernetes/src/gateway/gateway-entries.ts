@@ -1,5 +1,5 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { HttpRouteRule } from '@lictor/mesh/internal';
+import { type HttpRouteRule, READABLE_BY_GATEWAY } from '@lictor/mesh/internal';
 import { type GatewayEntry, entryHead, entryNameOf, NO_BACKEND, type WantedEntry } from './entries.ts';
 import type { CheckedGateway } from './gateways.ts';
 import { authorityRegexOf, covers, EVERY_HOST, intersect, isWildcard, narrowerThan } from './hostnames.ts';
@@ -9,6 +9,7 @@ import { tlsParametersOf } from './listener-tls.ts';
 import { type CheckedListener, isHttp } from './listeners.ts';
 import { namespaceOf } from './objects.ts';
 import type { CheckedRoute, RoutesByListener } from './routes.ts';
+import type { View } from './view.ts';
 
 type CheckedHttpRoute = CheckedRoute & { readonly kind: 'HTTPRoute' };
 
@@ -25,14 +26,21 @@ interface Port {
 const IDLE_RULE: HttpRouteRule = { Matches: [NEVER], ...noFilters(), Services: [{ Name: NO_BACKEND.Name, Weight: 1, ...noFilters() }] };
 
 /** Returns the entries that make an api-gateway serve a Gateway. The first one is the api-gateway, and there are none without an open port. */
-export function* gatewayEntriesOf(gateway: CheckedGateway, routes: RoutesByListener): Steps<WantedEntry[]> {
+export function* gatewayEntriesOf(view: View, gateway: CheckedGateway, routes: RoutesByListener): Steps<WantedEntry[]> {
   const ports = gateway.refusal === undefined ? portsOf(gateway) : [];
   if (ports.length === 0) return [];
   const certificates = ports.flatMap(certificatesOf);
-  const own = { ...entryHead('api-gateway', gateway.meshName, gateway.object), Listeners: ports.map(entryListenerOf) };
+  const meta = isReadableByOwnPods(view, gateway, certificates.length > 0) ? { [READABLE_BY_GATEWAY]: 'true' } : {};
+  const own = { ...entryHead('api-gateway', gateway.meshName, gateway.object, meta), Listeners: ports.map(entryListenerOf) };
   const entries: WantedEntry[] = [{ entry: own, needs: certificates }, ...certificates.map((entry) => ({ entry, needs: [] }))];
   for (const port of ports) entries.push(...(isHttp(port.open[0].spec) ? yield* httpEntriesOf(port, routes) : tcpEntriesOf(port, routes)));
   return entries.some(({ needs }) => needs.includes(NO_BACKEND)) ? [...entries, { entry: NO_BACKEND, needs: [] }] : entries;
+}
+
+/** Keys wait until the Gateway's namespace holds its name. A pod of another namespace could otherwise take the name first, and read them. */
+function isReadableByOwnPods({ mesh, settings }: View, { meshName, object }: CheckedGateway, hasKeys: boolean): boolean {
+  const { compatibilityVersion, sameName } = settings.connectInject;
+  return compatibilityVersion !== '0.2' && (!hasKeys || sameName === 'share' || mesh.holderOf(meshName) === namespaceOf(object));
 }
 
 function portsOf(gateway: CheckedGateway): Port[] {

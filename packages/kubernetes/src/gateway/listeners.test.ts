@@ -29,6 +29,18 @@ function world(...listeners: object[]): World {
 const portsOf = (own: World): unknown => own.served()?.Listeners.map(({ Port }) => Port);
 
 describe('listeners with TLS', () => {
+  it.each([
+    [{}, undefined, false],
+    [{}, 'shop', true],
+    [{ sameName: 'share' }, undefined, true],
+    [{ compatibilityVersion: '0.2' }, 'shop', false],
+  ])('let the gateway read their keys by its name, with %j and the holder %s: %s', (connectInject, holder, isReadable) => {
+    const own = new World({ connectInject }).gateway('shop/edge', [https()]).add('Secret', 'shop/one', one);
+    if (holder !== undefined) own.holders.set('edge', holder);
+    const meta = own.plan().entries.get('api-gateway/edge')?.entry['Meta'];
+    expect(meta).toEqual({ 'k8s-namespace': 'shop', 'k8s-name': 'edge', ...(isReadable && { 'readable-by-gateway': 'true' }) });
+  });
+
   it('share a port, each with its certificate', () => {
     const options = { options: { [OPTION]: 'TLSv1_3' } };
     const own = world(...['one', 'two'].map((name) => https({ name }, options, { hostname: `${name}.example.com` })));

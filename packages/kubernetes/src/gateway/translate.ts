@@ -37,7 +37,7 @@ export function* translate(view: View, now: string): Steps<Plan> {
     ...(yield* removals(view)),
   ];
   for (const gateway of gateways) {
-    const own = yield* gatewayEntriesOf(gateway, byListener);
+    const own = yield* gatewayEntriesOf(view, gateway, byListener);
     for (const wanted of own) entries.set(entryKeyOf(wanted.entry), wanted);
     const workload = planWorkload(view, gateway);
     if (workload !== undefined && !isProblem(workload))

@@ -53,7 +53,11 @@ export function gatewayPolicyOf({ name, gateway }: Claim, linked: readonly strin
 
 function gatewayBindings({ name, gateway }: Claim, settings: Settings): Binding[] {
   if (gateway === undefined) return [];
-  if (gateway === 'api-gateway') return [{ BindType: 'templated-policy', BindName: 'builtin/api-gateway', BindVars: { name } }];
+  if (gateway === 'api-gateway') {
+    // The template adds `mesh:read` to the identity of the service, and with it the keys of all gateways.
+    const template = { BindType: 'templated-policy', BindName: 'builtin/api-gateway', BindVars: { name } };
+    return settings.connectInject.compatibilityVersion === '0.2' ? [template] : [];
+  }
   // Users of consul-k8s attach further policies to the role of this name. A login skips it while it does not exist.
   const role = { BindType: 'role', BindName: `${settings.release.name}-${name}-acl-role` };
   return gateway === 'ingress-gateway' ? [role] : [role, { BindType: 'policy', BindName: policyNameOf(name, gateway, settings) }];

@@ -46,12 +46,18 @@ describe('binding rules', () => {
 
   it.each([
     [undefined, []],
-    ['api-gateway', ['templated-policy builtin/api-gateway']],
+    ['api-gateway', []],
     ['ingress-gateway', ['role lictor-web-acl-role']],
     ['mesh-gateway', ['role lictor-web-acl-role', 'policy lictor-dc1-mesh-gateway-web']],
   ] as const)('give a pod of the kind %s its service and %j', (gateway, more) => {
     const rules = bindingRulesOf(claimOf('shop', { gateway }), 'u', 'c', settings);
     expect(rules.map(({ BindType, BindName }) => `${BindType} ${BindName}`)).toEqual(['service web', ...more]);
+  });
+
+  it('keep the templated policy of an API gateway in a release of 0.2', () => {
+    const old = settingsWith({ connectInject: { compatibilityVersion: '0.2' } });
+    const rules = bindingRulesOf(claimOf('shop', { gateway: 'api-gateway' }), 'u', 'c', old);
+    expect(rules.map(({ BindName }) => BindName)).toEqual(['web', 'builtin/api-gateway']);
   });
 
   it('give a terminating gateway only plain names of its config entry', () => {

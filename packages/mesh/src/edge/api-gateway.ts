@@ -11,6 +11,9 @@ import { inOrderOfRank, withRedirectPort } from './http-rules.ts';
 import { type GatewayRoute, listRoutes } from './routes.ts';
 import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
 
+/** With `true` under this key of its meta, an api-gateway lets its own service read what it serves, keys included, without `mesh:read`. */
+export const READABLE_BY_GATEWAY = 'readable-by-gateway';
+
 /** The listeners of one port, which agree on protocol and hostname. */
 interface OpenPort extends Pick<BoundListener['config'], 'Port' | 'Protocol' | 'Hostname'> {
   readonly listeners: readonly BoundListener[];

@@ -1,4 +1,4 @@
-export { apiGatewayConfig } from './api-gateway.ts';
+export { apiGatewayConfig, READABLE_BY_GATEWAY } from './api-gateway.ts';
 export { chainBehind } from './compose.ts';
 export { type EdgeEntries, edgeUpstreamId, memoised } from './entries.ts';
 export { createHostTable, withoutPort } from './hosts.ts';

@@ -106,7 +106,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'FederationState.Get': { request: {}, needs: ['operator:read'] },
     'FederationState.MeshGateways': { request: {}, needs: ['node:read', 'service:read'] },
     'ConfigEntry.ResolveServiceConfig': { request: { service: CANARY, upstreams: [] }, needs: ['service:read'] },
-    'ConfigEntry.ResolveEdgeGateway': { request: { kind: 'api-gateway', name: CANARY }, needs: ['service:write', 'mesh:read'] },
+    'ConfigEntry.ResolveEdgeGateway': { request: { kind: 'api-gateway', name: 'front' }, needs: ['service:write', 'mesh:read'] },
     'DiscoveryChain.Get': { request: { service: CANARY, compileDatacenter: '' }, needs: ['service:read'] },
     'Peering.GenerateToken': { request: { ...peering, ServerExternalAddresses: ['127.0.0.1:1'] }, needs: ['peering:write'] },
     'Peering.Establish': { request: { ...peering, PeeringToken: 'bogus' }, needs: ['peering:write'] },

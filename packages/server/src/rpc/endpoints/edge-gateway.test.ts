@@ -50,6 +50,29 @@ describe('the configuration of an edge gateway', () => {
     ]);
   });
 
+  it('has the keys of its listeners, and gives no access to others, when its entry lets it read them without mesh:read', async () => {
+    const pair = await sign('site', []);
+    const gateway = (Name: string) => ({
+      Kind: 'api-gateway',
+      Name,
+      Meta: { 'readable-by-gateway': 'true' },
+      Listeners: [{ Name: 'a', Port: 443, Protocol: 'http', TLS: { Certificates: [{ Name }] } }],
+    });
+    expect((await resolve('api-gateway', OWN)).Problems).toEqual(['there is no config entry api-gateway/edge']);
+    for (const Name of ['edge', 'foreign']) {
+      await write({ Kind: 'inline-certificate', Name, ...pair });
+      await write(gateway(Name));
+      await write({ Kind: 'http-route', Name, Parents: [{ Name }], Rules: [{ Services: [{ Name: 'api' }] }] });
+    }
+    const rules = `${OWN} service_prefix "" { policy = "read" }`;
+    expect((await resolve('api-gateway', rules)).Listeners).toMatchObject([{ Certificates: [{ Name: 'edge', Source: pair }] }]);
+    const options = { token: await server.tokenWith(rules) };
+    const foreign = { kind: 'api-gateway', name: 'foreign' } as const;
+    await expect(server.port.call('ConfigEntry.ResolveEdgeGateway', foreign, options)).rejects.toThrow('service:write');
+    await expect(server.port.call('ConfigEntry.Get', { ...foreign, kind: 'inline-certificate' }, options)).rejects.toThrow('mesh:read');
+    await expect(server.port.call('ConfigEntry.Apply', { entry: gateway('edge') }, options)).rejects.toThrow('mesh:write');
+  });
+
   it('has only those services of an ingress gateway that the token may read', async () => {
     await write({
       Kind: 'ingress-gateway',

@@ -1,4 +1,4 @@
-import { apiGatewayConfig, ingressGatewayConfig, type IngressPlace, requireAccess } from '@lictor/mesh/internal';
+import { apiGatewayConfig, ingressGatewayConfig, type IngressPlace, READABLE_BY_GATEWAY, requireAccess } from '@lictor/mesh/internal';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { visible } from '../../queries/acl.ts';
 import { edgeEntriesOf } from '../../queries/edge-gateways.ts';
@@ -10,12 +10,14 @@ export function createEdgeGatewayReads(place: IngressPlace) {
     'ConfigEntry.ResolveEdgeGateway': (reader, { kind, name }, context) => {
       const { authorizer } = context;
       requireAccess(authorizer, 'service', name, 'write');
-      // The answer contains routes and private keys, whose own config entries need this permission.
-      if (kind === 'api-gateway') requireAccess(authorizer, 'mesh', '', 'read');
       const entry = readConfigEntry(reader, kind, name);
       if (entry === undefined)
         return { Listeners: [], Upstreams: [], DnsNames: [], Problems: [`there is no config entry ${kind}/${name}`] };
-      if (kind === 'api-gateway') return apiGatewayConfig(entry, edgeEntriesOf(reader));
+      if (kind === 'api-gateway') {
+        // The answer contains routes and private keys, whose own config entries need this permission.
+        if (entry.Meta?.[READABLE_BY_GATEWAY] !== 'true') requireAccess(authorizer, 'mesh', '', 'read');
+        return apiGatewayConfig(entry, edgeEntriesOf(reader));
+      }
       const links = visible(context, findGatewayServices(reader, name), ({ Service }) =>
         authorizer.allows('service', Service.Name, 'read'),
       );

@@ -22,6 +22,8 @@ async function start(): Promise<{ readonly server: GuardedServer; readonly sampl
   const Service = { Kind: 'mesh-gateway', ID: 'gateway', Service: 'gateway', Port: 1, Meta: { namespace: 'edge' } };
   const gateway = { Node: 'edge', Address: '127.0.0.1', Service };
   await server.port.call('Catalog.Register', registration(gateway), { token: MANAGER });
+  const entry = { Kind: 'api-gateway', Name: 'front', Listeners: [{ Name: 'web', Port: 80, Protocol: 'http' }] };
+  await server.port.call('ConfigEntry.Apply', { entry }, { token: MANAGER });
   return { server, samples: samplesFor(ids, csr) };
 }
 
