@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { resourceType, SECRETS, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
+import { portProtocolsOf } from '../../packages/kubernetes/src/pods/protocols.ts';
 import { followResources } from '../../packages/kubernetes/src/resources/index.ts';
 import { RESOURCE_KINDS, type Resource, type ResourceKind } from '../../packages/kubernetes/src/resources/kinds.ts';
 import { freePorts } from '../../packages/protocol/src/testing.ts';
@@ -142,6 +143,42 @@ describe.runIf(hasKubernetes())('the custom resources', () => {
     await adopted.patch({ spec: { protocol: 'grpc' } });
     await (await create('ServiceDefaults', 'inherited', { protocol: 'http' })).becomes('True');
     await expect.poll(() => Promise.all([protocolOf('adopted'), protocolOf('inherited')])).toEqual(['grpc', 'http']);
+  });
+
+  it("gives a service the protocol of its ports, unless a resource or a person's entry names one", async () => {
+    const votes = ['hinted', 'by-hand'].map((name) => ({ name, protocol: 'grpc' }));
+    const first = control();
+    portProtocolsOf(first).replace(votes, []);
+    await expect.poll(() => Promise.all([protocolOf('hinted'), protocolOf('by-hand')])).toEqual(['grpc', 'grpc']);
+    await setDefaults('by-hand', 'tcp');
+
+    const defaults = await create('ServiceDefaults', 'hinted', { maxInboundConnections: 7 });
+    await defaults.becomes('True');
+    expect(await entryOf('service-defaults', 'hinted')).toMatchObject({ Protocol: 'grpc', MaxInboundConnections: 7 });
+    await defaults.patch({ spec: { protocol: 'http' } });
+    await expect.poll(() => protocolOf('hinted')).toBe('http');
+    await defaults.delete();
+    await defaults.becomes('gone');
+    const hinted = await entryOf('service-defaults', 'hinted');
+    expect([hinted?.['Protocol'], hinted?.['MaxInboundConnections']]).toEqual(['grpc', undefined]);
+
+    // A new leader waits for the pods, so that the protocol does not vanish in between.
+    first.stop();
+    const protocols = portProtocolsOf(control());
+    const planned = Promise.withResolvers<void>();
+    protocols.complete = planned.promise;
+    await (await create('ServiceResolver', 'hinted', {})).becomes('True');
+    protocols.replace(votes, []);
+    planned.resolve();
+    await (await create('ServiceDefaults', 'after-hinted', {})).becomes('True');
+    expect(await entryOf('service-defaults', 'hinted')).toEqual(hinted);
+
+    protocols.replace(
+      votes.map(({ name }) => ({ name, protocol: '' })),
+      votes,
+    );
+    await expect.poll(() => protocolOf('hinted')).toBeUndefined();
+    expect(await protocolOf('by-hand')).toBe('tcp');
   });
 
   it('copes with what the webhook has not seen: an invalid spec, and a second resource', async () => {

@@ -92,13 +92,13 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     expect(await answersOf('ring-0', ['ring-0.ring:8080', 'ring-1.ring:8080'])).toEqual(['ring-0 8080', 'ring-1 8080']);
   });
 
-  it('get 403 without an intention, which `top` shows, and never the answer of another port', async () => {
+  it('get 403 without an intention at ports that name HTTP, which `top` shows, and never the answer of another port', async () => {
     const ports = [
       { name: 'http', port: 80, targetPort: 8080 },
-      { name: 'admin', port: 90, targetPort: 9090 },
+      { name: 'admin', port: 90, targetPort: 9090, appProtocol: 'http' },
     ];
     const secret = pod('secret', { listeners: [{ port: 8080 }, { port: 9090 }] });
-    await apply('meshed', service('secret', { ports }), speaksHttp('secret'), speaksHttp('secret-admin'), secret);
+    await apply('meshed', service('secret', { ports }), secret);
     await expect.poll(() => call('stranger', 'http://secret/'), SLOWLY).toContain('403 Forbidden');
     await expect.poll(() => lictor('top -once'), SLOWLY).toMatch(/^stranger +secret +http /m);
     expect(await sh('kubectl -n meshed logs stranger -c consul-dataplane')).toContain('the intentions deny a call');

@@ -24,7 +24,7 @@ export function resolveBackend(view: View, from: Referrer, reference: BackendRef
 
   const protocol = view.mesh.protocolOf(name);
   if (isHttpLike(protocol) === (from.kind === 'HTTPRoute')) return name;
-  const remedy = `give it the protocol ${from.kind === 'HTTPRoute' ? 'http' : 'tcp'} by a ServiceDefaults`;
+  const remedy = `give it the protocol ${from.kind === 'HTTPRoute' ? 'http' : 'tcp'} by a ServiceDefaults, or by appProtocol`;
   return new Problem('UnsupportedProtocol', field, `the service ${name} has the protocol ${protocol}: ${remedy}`);
 }
 

@@ -4,6 +4,7 @@ import type { Pod, Service } from '../api/resources.ts';
 import { runningContainers } from '../common/annotation-values.ts';
 import type { ServiceOptions } from '../common/annotations.ts';
 import { byAge } from './objects.ts';
+import { protocolOfPort } from './protocols.ts';
 
 /** One service of the mesh that a pod provides. */
 export interface ProvidedService {
@@ -13,6 +14,8 @@ export interface ProvidedService {
   readonly port: number;
   /** The Service that leads to it, if there is one. */
   readonly service: Service | undefined;
+  /** The protocol that the Service's ports for it name. It is empty when they name none or several. */
+  readonly protocol: string;
   /** That Service's ClusterIPs, each with its ports for this service. */
   readonly virtual: readonly ServiceAddress[];
   /** The Services whose ClusterIP leads here at any port that no other service of the pod has. */
@@ -26,7 +29,7 @@ export interface ProvidedService {
 /** A Service with its TCP ports that lead to the pod. */
 interface Front {
   readonly service: Service;
-  readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number }[];
+  readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number; readonly protocol: string }[];
 }
 
 type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'>;
@@ -99,9 +102,10 @@ function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, m
 
 function portsOf(pod: Pod, service: Service): Front['ports'] {
   const declared = runningContainers(pod).flatMap(({ ports }) => ports ?? []);
-  return (service.spec?.ports ?? []).filter(isTcp).flatMap(({ name = '', port, targetPort = port }) => {
+  return (service.spec?.ports ?? []).filter(isTcp).flatMap((given) => {
+    const { name = '', port, targetPort = port } = given;
     const target = typeof targetPort === 'number' ? targetPort : declared.find((each) => each.name === targetPort)?.containerPort;
-    return target === undefined ? [] : [{ name, port, target }];
+    return target === undefined ? [] : [{ name, port, target, protocol: protocolOfPort(given) }];
   });
 }
 
@@ -137,10 +141,12 @@ function selectedServices(fronts: readonly Front[], mainPort: number | undefined
 function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): ProvidedService {
   const leading = front?.ports.filter(({ target }) => target === port) ?? [];
   const exposed = leading.length > 0 ? leading.map((each) => each.port) : [front?.ports[0]?.port ?? 0];
+  const [protocol = '', ...others] = new Set(leading.map((each) => each.protocol).filter((each) => each !== ''));
   return {
     name,
     port,
     service: front?.service,
+    protocol: others.length === 0 ? protocol : '',
     virtual: clusterIpsOf(front?.service).flatMap((Address) => exposed.map((Port) => ({ Address, Port }))),
     fronts: front === undefined || isExtraPort ? [] : [front.service],
     isExtraPort,

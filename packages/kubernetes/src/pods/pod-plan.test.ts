@@ -241,3 +241,18 @@ describe('the WAN address of a mesh gateway', () => {
     });
   });
 });
+
+describe('the protocols of a pod', () => {
+  const protocolsOf = (pod: Pod, given: Case): string[] => plan(pod, given).protocols.map(({ name, protocol }) => `${name} ${protocol}`);
+  const current = annotated({ 'compatibility-version': '0.3' });
+
+  it('are those of the ports that lead to each of its services, unless they contradict each other', () => {
+    const ports = [...TWO_PORTS, ...['http-a', 'grpc-a'].map((name, at) => ({ name, port: 70 + at, targetPort: 7070 }))];
+    expect(protocolsOf(current, { services: [serviceWith('web', { ports })] })).toEqual(['web http', 'web-admin ', 'web-http-a ']);
+  });
+
+  it('are none with the defaults of 0.2, without a Service, and for the name of another namespace', () => {
+    expect(protocolsOf(annotated({}), { services: [WEB] })).toEqual(['web ']);
+    expect([protocolsOf(current, {}), protocolsOf(current, { services: [WEB], holders: { web: 'bank' } })]).toEqual([[], []]);
+  });
+});

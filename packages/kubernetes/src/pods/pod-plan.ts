@@ -8,6 +8,7 @@ import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
 import { accountOf, clusterIpsOf, type ProvidedService, meshServicesOf, withAccountFirst } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
+import type { ProtocolVote } from './protocols.ts';
 
 /** What a pod's place in the mesh depends on, besides the pod itself. */
 export interface Surroundings {
@@ -34,10 +35,11 @@ export interface PodPlan {
   /** The list is empty while the pod has no address, and when it is kept out of the mesh. */
   readonly instances: readonly Instance[];
   readonly virtualIps: readonly VirtualIp[];
+  readonly protocols: readonly ProtocolVote[];
   readonly problems: readonly PodProblem[];
 }
 
-export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], problems: [] };
+export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], protocols: [], problems: [] };
 
 /** Returns what the mesh should have of a pod. */
 export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterId, settings }: Surroundings): PodPlan {
@@ -71,11 +73,13 @@ export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterI
     gateway === undefined
       ? sidecarInstances(placement, admitted, isHeadless)
       : admitted.map((each) => gatewayInstance(placement, each, gateway));
+  const voteOf = ({ name, protocol }: ProvidedService) => ({ name, protocol: options.compatibilityVersion === '0.2' ? '' : protocol });
   return {
     claims: [...admitted, ...waiting].map(claimOf),
     needed: admitted.map(claimOf),
     instances: pod.status?.podIP ? instances() : [],
     virtualIps: gateway === undefined ? admitted.flatMap((each) => virtualIpsOf(each, namespace, settings)) : [],
+    protocols: gateway === undefined ? admitted.filter(({ service }) => service !== undefined).map(voteOf) : [],
     problems: [...problems, ...refusals],
   };
 }

@@ -5,6 +5,7 @@ import { repeatRounds } from '../common/rounds.ts';
 import { API_HOST, keepAuthMethod } from '../identity/auth-method.ts';
 import { sweepTokens } from '../identity/tokens.ts';
 import { isFinished, isNodeReady, OWN_PODS, trimNode, trimPod, trimService } from './objects.ts';
+import { portProtocolsOf } from './protocols.ts';
 import { Roster } from './roster.ts';
 
 /**
@@ -13,12 +14,15 @@ import { Roster } from './roster.ts';
  */
 export async function registerPods(context: ControllerContext, apiHost = API_HOST): Promise<void> {
   const { informers, settings } = context;
+  const planned = Promise.withResolvers<void>();
+  portProtocolsOf(context).complete = planned.promise;
   const clusterId = await readClusterId(context);
   const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
   const services = informers.of(SERVICES, { trim: trimService });
   const nodes = informers.of(NODES, { trim: trimNode });
   const authMethod = settings.global.acls.manageSystemACLs ? keepAuthMethod(apiHost, context) : undefined;
   await new Roster({ pods, services, nodes, clusterId, authMethod }, context).start();
+  planned.resolve();
 
   // A pod of a lost node terminates for ever, because only its kubelet could confirm the end.
   const isDead = (pod: Pod): boolean =>

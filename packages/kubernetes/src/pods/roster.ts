@@ -6,13 +6,13 @@ import type { ControllerContext } from '../common/context.ts';
 import { catalogNodeOf } from '../common/names.ts';
 import { SetIndex } from '../common/set-index.ts';
 import { NameRegistry } from '../identity/name-registry.ts';
-import type { VirtualIp } from './address-book.ts';
 import { CatalogWriter, type Tenants } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
 import { accountOf } from './mesh-services.ts';
 import type { Tenant } from './node-changes.ts';
 import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
 import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
+import { portProtocolsOf } from './protocols.ts';
 import { PodSelection, selects } from './selection.ts';
 import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 
@@ -28,11 +28,9 @@ export interface RosterSources {
 /** When a Service turns to other pods, the former ones stay for this long, so that its callers are never left without any. */
 const SWITCH_OVERLAP_MS = 1000;
 
-interface Member extends Tenant {
-  readonly virtualIps: readonly VirtualIp[];
-}
+type Member = Tenant & Pick<PodPlan, 'virtualIps' | 'protocols'>;
 
-/** Keeps the plan of each pod current, and passes its parts on to the registry of names, the catalog and the virtual IPs. */
+/** Keeps the plan of each pod current, and passes its parts on to the registry of names, the catalog, the virtual IPs and the protocols. */
 export class Roster implements Tenants {
   readonly #sources: RosterSources;
   readonly #context: ControllerContext;
@@ -136,16 +134,17 @@ export class Roster implements Tenants {
 
   #plan(key: string): void {
     const pod = this.#sources.pods.get(nameOfKey(key));
-    const { claims, needed, instances, virtualIps } = pod === undefined ? NO_PLAN : this.#planOf(pod);
+    const { claims, needed, instances, virtualIps, protocols } = pod === undefined ? NO_PLAN : this.#planOf(pod);
     this.#names.setClaims(key, claims);
     const previous = this.#members.get(key);
     this.#selection.replacePod(pod, previous?.pod);
     this.#addresses.replace(virtualIps, previous?.virtualIps ?? []);
+    portProtocolsOf(this.#context).replace(protocols, previous?.protocols ?? []);
     if (previous !== undefined) this.#index(previous, 'delete');
     if (pod === undefined) return void this.#members.delete(key);
     const isSettled = instances.length === 0 || needed.every((claim) => this.#names.isGranted(claim));
     const wanted = isSettled ? instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) : undefined;
-    const member = { pod, wanted, virtualIps };
+    const member = { pod, wanted, virtualIps, protocols };
     this.#members.set(key, member);
     this.#index(member, 'add');
   }

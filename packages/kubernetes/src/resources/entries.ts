@@ -1,5 +1,6 @@
 import { foldName } from '@lictor/protocol/internal';
 import type { ControllerContext } from '../common/context.ts';
+import { portProtocolsOf } from '../pods/protocols.ts';
 import { type Claimant, Claims } from './claims.ts';
 import { EntryKeeper, type EntryOutcome } from './entry-keeper.ts';
 import type { EntryName, EntryOwner, EntryWish } from './entry-plan.ts';
@@ -13,18 +14,24 @@ interface ResourceWish extends EntryWish {
   readonly waiting: readonly Claimant[];
 }
 
-/** Keeps the config entries of one kind as their resources describe them. */
+/** Keeps the config entries of one kind as their resources describe them. A service-defaults that names no protocol gets that of its ports. */
 export async function followEntryResources(kind: EntryResourceKind, owner: EntryOwner, context: ControllerContext): Promise<void> {
   const resources = context.informers.of(kind);
-  await resources.synced;
+  const protocols = kind.entryKind === 'service-defaults' ? portProtocolsOf(context) : undefined;
+  await Promise.all([resources.synced, protocols?.complete]);
   const claims = new Claims();
   const status = new StatusWriter(context);
 
   async function wishFor({ Name }: EntryName): Promise<ResourceWish | undefined> {
     const claimants = claims.of(Name);
     const { holder, leaving } = claimants;
-    if (holder === undefined) return { waiting: leaving, mayTake: (author) => author === 'consul-k8s' && leaving.some(isHeld) };
-    const { value: entry, problems } = readEntry(kind, holder.resource);
+    const Protocol = protocols?.of(Name);
+    if (holder === undefined) {
+      const entry = Protocol === undefined ? undefined : { Kind: kind.entryKind, Name, Protocol };
+      return { waiting: leaving, entry, isDefault: true, mayTake: (author) => author === 'consul-k8s' && leaving.some(isHeld) };
+    }
+    const { value, problems } = readEntry(kind, holder.resource);
+    const entry = Protocol === undefined || value?.['Protocol'] ? value : { ...value, Protocol };
     const held = problems === undefined ? await status.hold(holder) : holder;
     await status.dismissOthers(claimants);
     if (problems === undefined)
@@ -34,12 +41,13 @@ export async function followEntryResources(kind: EntryResourceKind, owner: Entry
     return undefined;
   }
 
-  async function report(_: EntryName, outcome: EntryOutcome, { entry, waiting }: ResourceWish): Promise<void> {
-    if (entry === undefined && outcome.state === 'synced') await status.release(waiting);
+  async function report(_: EntryName, outcome: EntryOutcome, { isDefault, waiting }: ResourceWish): Promise<void> {
+    if (isDefault === true && outcome.state !== 'failed') await status.release(waiting);
     else for (const claim of waiting) await status.report(claim, syncVerdictOf(claim.resource, outcome));
   }
 
   const keeper = new EntryKeeper({ kinds: [kind.entryKind], owner, wishFor, report }, context);
+  protocols?.follow((Name) => keeper.refresh({ Kind: kind.entryKind, Name }));
   claims.follow(
     kind,
     resources,

@@ -88,7 +88,8 @@ export class EntryKeeper<Wish extends EntryWish = EntryWish> {
 
   async #fulfil(key: string, name: EntryName, wish: EntryWish): Promise<EntryOutcome> {
     const { servers, logger, signal } = this.#deps;
-    if (wish.entry === undefined) this.#held.delete(key);
+    const isHeld = wish.entry !== undefined && wish.isDefault !== true;
+    if (!isHeld) this.#held.delete(key);
     // Taking an entry back from another cluster could start a fight without an end.
     const effective = this.#held.has(key) ? { ...wish, mayTake: (author: EntryAuthor) => author === 'person' } : wish;
     for (;;) {
@@ -105,7 +106,7 @@ export class EntryKeeper<Wish extends EntryWish = EntryWish> {
       else this.#versions.set(key, versionOf(stored));
 
       if (plan.action === 'yield') return { state: 'foreign', author: plan.author, isEqual: plan.isEqual };
-      if (wish.entry !== undefined) this.#held.add(key);
+      if (isHeld) this.#held.add(key);
       return { state: 'synced', wasWritten: plan.action !== 'none', stored };
     }
   }

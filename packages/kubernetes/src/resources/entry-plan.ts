@@ -26,6 +26,8 @@ export type EntryAuthor = 'this-cluster' | 'consul-k8s' | 'other-cluster' | 'per
 export interface EntryWish {
   /** The entry as it would be sent to the servers. Without it, the entry shall not exist. */
   readonly entry?: Fields | undefined;
+  /** Whether the entry is only a default, which a person may overwrite for good. */
+  readonly isDefault?: boolean;
   /** Whether an entry that is not this cluster's may be replaced or deleted. Default: it may not. */
   readonly mayTake?: (author: EntryAuthor, isEqual: boolean) => boolean;
 }
