@@ -142,6 +142,46 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
     ]);
   });
 
+  it('answers the preflight requests of allowed origins, and marks their other responses', async () => {
+    const listed = { AllowOrigins: ['https://a.test:443', 'https://*.b.test:8443'], AllowMethods: ['PUT', 'GET'], ExposeHeaders: ['x-id'] };
+    const open = { AllowOrigins: ['*'], AllowMethods: ['*'], AllowHeaders: ['*'], AllowCredentials: true, MaxAge: 60 };
+    const main = await serve(
+      { Matches: [{ Path: { Match: 'prefix', Value: '/listed' }, Method: 'PUT' }], Filters: { CORS: listed }, ...to('shop') },
+      { ...path('/open'), Filters: { CORS: open }, ...to('shop') },
+    );
+    const send = async (method: string, target: string, headers: Record<string, string>) => {
+      const answer = await ask(main, target, { method, headers });
+      const granted = Object.entries(answer.headers).filter(([name]) => name.startsWith('access-control-'));
+      return {
+        status: answer.status,
+        vary: answer.headers.vary,
+        ...Object.fromEntries(granted.map(([name, value]) => [name.slice(15), value])),
+      };
+    };
+    const preflight = (target: string, origin: string, method = 'PUT') =>
+      send('OPTIONS', target, { origin, 'access-control-request-method': method, 'access-control-request-headers': 'x-a, x-b' });
+    const answered = { status: 200, vary: 'origin,access-control-request-method,access-control-request-headers' };
+    const plain = { status: 200, vary: 'origin' };
+
+    for (const origin of ['https://a.test', 'https://x.y.B.test:8443']) {
+      const granted = { 'allow-origin': origin, 'expose-headers': 'x-id' };
+      expect(await preflight('/listed', origin)).toEqual({ ...answered, ...granted, 'allow-methods': 'PUT, GET', 'max-age': '5' });
+      expect(await send('PUT', '/listed', { origin })).toEqual({ ...plain, ...granted });
+    }
+    const others = ['http://a.test', 'https://a.test.evil', 'https://axtest', 'https://b.test:8443', 'https://x.b.test', 'null'];
+    for (const origin of others)
+      expect([await preflight('/listed', origin), await send('PUT', '/listed', { origin })], origin).toEqual([plain, plain]);
+    expect([await send('PUT', '/listed', {}), await preflight('/listed', 'https://a.test', 'DELETE')]).toEqual([plain, { status: 404 }]);
+    expect(await preflight('/open', 'http://any.test:81', 'PATCH')).toEqual({
+      ...answered,
+      'allow-origin': 'http://any.test:81',
+      'allow-credentials': 'true',
+      'allow-methods': 'PATCH',
+      'allow-headers': 'x-a, x-b',
+      'max-age': '60',
+    });
+  });
+
   it('case-api-gateway-http-splitter-targets: reaches all services behind nested splitters', async () => {
     const halves = (Name: string, ...names: string[]) => ({
       Kind: 'service-splitter',
@@ -260,13 +300,13 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
         ResponseFilters: { Headers: [{ Set: { 'x-internal': 'no' } }] },
         Services: [{ Name: 'blog', Filters: { Headers: [{ Set: { 'X-By': 'service' } }] } }],
       },
-      { ...path('/n/[0-9]+', 'regex'), Filters: { URLRewrite: { Path: '/old/number' } }, ...to('blog') },
+      { ...path('/n/[0-9]+', 'regex'), Filters: { URLRewrite: { Path: '/old/number', Hostname: 'inner.test' } }, ...to('blog') },
     );
     expect(await ask(port, '/v1')).toMatchObject({ app: 'blog', target: '/' });
     expect(await ask(port, '/v1/new?a=1')).toMatchObject({ app: 'blog', target: '/new?a=1', headers: { 'x-internal': 'no' } });
     const received = { 'x-by': 'service', 'x-rule': '1', 'x-router': '1' };
     expect(await ask(port, '/v1/old/x')).toMatchObject({ app: 'wiki', target: '/pages/x', received });
-    expect(await ask(port, '/n/42?a=1')).toMatchObject({ app: 'wiki', target: '/pages/number?a=1' });
+    expect(await ask(port, '/n/42?a=1')).toMatchObject({ app: 'wiki', target: '/pages/number?a=1', received: { host: 'inner.test' } });
     expect(await ask(port, '/old/x')).toMatchObject({ status: 404 });
   });
 

@@ -238,4 +238,4 @@ export {
 export { INTERCEPT_TAGS } from './service/transparent.ts';
 export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';
-export { usesRedirect } from './config-entry/kinds/http-route.ts';
+export { findOwnFilter } from './config-entry/kinds/http-route.ts';

@@ -30,13 +30,16 @@ export function translateFilters(view: View, namespace: string, given: readonly 
   const filters = noFilters();
   const problems: Problem[] = [];
   let rewrite: PathModifier | undefined;
-  for (const [at, { type, requestHeaderModifier, responseHeaderModifier, urlRewrite, requestRedirect, extensionRef }] of given.entries()) {
+  for (const [at, filter] of given.entries()) {
+    const { type, requestHeaderModifier, responseHeaderModifier, urlRewrite, requestRedirect, cors, extensionRef } = filter;
     const own = `${field}.filters[${at}]`;
     if (requestHeaderModifier !== undefined) filters.Filters.Headers.push(headerFilterOf(requestHeaderModifier));
     else if (responseHeaderModifier !== undefined) filters.ResponseFilters.Headers.push(headerFilterOf(responseHeaderModifier));
-    else if (urlRewrite?.hostname !== undefined) problems.push(unsupported(`${own}.urlRewrite.hostname`));
-    else if (urlRewrite !== undefined) rewrite = urlRewrite.path;
-    else if (requestRedirect !== undefined) {
+    else if (cors !== undefined) filters.Filters.CORS = corsFilterOf(cors);
+    else if (urlRewrite !== undefined) {
+      if (urlRewrite.hostname !== undefined) filters.Filters.URLRewrite = { Path: '', Hostname: urlRewrite.hostname };
+      rewrite = urlRewrite.path;
+    } else if (requestRedirect !== undefined) {
       const { scheme: Scheme = '', hostname: Hostname = '', port: Port = 0, statusCode: StatusCode = 302 } = requestRedirect;
       filters.Filters.Redirect = { Scheme, Hostname, Port, StatusCode, Path: '' };
       rewrite = requestRedirect.path;
@@ -53,8 +56,9 @@ export function translateFilters(view: View, namespace: string, given: readonly 
 
 export function withRewrite(filters: EntryFilters, Path: string | undefined): EntryFilters {
   if (Path === undefined) return filters;
-  const { Redirect } = filters.Filters;
-  return { ...filters, Filters: { ...filters.Filters, ...(Redirect ? { Redirect: { ...Redirect, Path } } : { URLRewrite: { Path } }) } };
+  const { Redirect, URLRewrite } = filters.Filters;
+  const changed = Redirect ? { Redirect: { ...Redirect, Path } } : { URLRewrite: { Hostname: '', ...URLRewrite, Path } };
+  return { ...filters, Filters: { ...filters.Filters, ...changed } };
 }
 
 /**
@@ -73,6 +77,18 @@ export function withTimeouts(filters: EntryFilters, { timeouts = {} }: HttpRule,
 function headerFilterOf({ add = [], set = [], remove = [] }: HeaderModifier): EntryFilters['Filters']['Headers'][number] {
   const recordOf = (headers: typeof add): Record<string, string> => Object.fromEntries(headers.map(({ name, value }) => [name, value]));
   return { Add: recordOf(add), Set: recordOf(set), Remove: [...remove] };
+}
+
+function corsFilterOf(cors: NonNullable<HttpFilter['cors']>): NonNullable<EntryFilters['Filters']['CORS']> {
+  const { allowOrigins = [], allowMethods = [], allowHeaders = [], exposeHeaders = [], allowCredentials = false, maxAge = 0 } = cors;
+  return {
+    AllowOrigins: [...allowOrigins],
+    AllowMethods: [...allowMethods],
+    AllowHeaders: [...allowHeaders],
+    ExposeHeaders: [...exposeHeaders],
+    AllowCredentials: allowCredentials,
+    MaxAge: maxAge,
+  };
 }
 
 function resolveExtension({ objects }: View, namespace: string, reference: Reference, field: string): Settings | Problem {

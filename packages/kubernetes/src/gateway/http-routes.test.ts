@@ -133,7 +133,7 @@ describe('a rule that cannot work', () => {
       { filters: [{ type: 'RequestRedirect', requestRedirect: { path: { replaceFullPath: '/?a' } } }] },
       'filters: Redirect must have a path',
     ],
-    [{ filters: [{ type: 'URLRewrite', urlRewrite: { hostname: 'x' } }] }, 'filters[0].urlRewrite.hostname: '],
+    [{ filters: [{ type: 'URLRewrite', urlRewrite: { hostname: 'x:1' } }] }, 'filters: URLRewrite, Hostname "x:1" must be'],
     [{ filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [header('Host')] } }] }, 'filters: the header "Host"'],
     [{ filters: [extension('RouteAuthFilter')] }, 'filters[0].extensionRef: the gateway cannot verify a JWT'],
     [{ filters: [extension('RouteRetryFilter')], timeouts: { backendRequest: '1s' } }, 'timeouts.backendRequest: '],
@@ -151,7 +151,7 @@ describe('a rule that cannot work', () => {
 
   it("leaves a route without another rule unaccepted, and still keeps its requests from another's", () => {
     const own = world().route('shop/wide', [to('a')]);
-    own.route('shop/r', [to('b', prefix('/admin'), { filters: [{ type: 'CORS' }] })]);
+    own.route('shop/r', [to('b', prefix('/admin'), { filters: [{ type: 'RequestMirror' }] })]);
     expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([expect.stringMatching(/^Accepted UnsupportedValue spec.rules\[0\].filters/)]);
     expect([own.call('/'), own.call('/admin'), own.served()?.Problems]).toEqual(['a', 500, []]);
     expect(own.statusOf('Gateway', 'shop/edge').listeners?.[0]?.attachedRoutes).toBe(1);
@@ -171,4 +171,20 @@ describe('a rule that cannot work', () => {
     expect(own.call('/')).toBe('a');
     expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([expect.stringContaining('spec.rules[1].matches[0]: ')]);
   });
+});
+
+it('rewrites the host together with the path, and answers preflight requests', () => {
+  const path = { type: 'ReplacePrefixMatch', replacePrefixMatch: '/v2' };
+  const filters = [
+    { type: 'URLRewrite', urlRewrite: { hostname: 'inner.test', path } },
+    { type: 'CORS', cors: { allowOrigins: ['https://a.test'], allowCredentials: true } },
+  ];
+  const own = new World()
+    .gateway('shop/edge')
+    .services('shop/a')
+    .route('shop/r', [to('a', prefix('/api'), { filters })]);
+  expect(own.ruleFor('/api')?.Backends).toMatchObject([{ Filters: { HostRewrite: 'inner.test', PrefixRewrite: '/v2' } }]);
+  const headers = { origin: 'https://a.test', 'access-control-request-method': 'PUT' };
+  const granted = own.ruleFor('/api/x', { method: 'OPTIONS', headers })?.Preflight?.ResponseHeaders?.Set;
+  expect(granted).toMatchObject({ 'access-control-allow-credentials': 'true' });
 });

@@ -82,8 +82,8 @@ function translateBackend(view: View, namespace: string, reference: BackendRefer
     problems: [
       service,
       ...problems,
-      (rewrite ?? filters.Filters.Redirect) &&
-        unsupported(`${field}.filters`, 'a URLRewrite or RequestRedirect must be a filter of the rule'),
+      (rewrite ?? filters.Filters.Redirect ?? filters.Filters.CORS) &&
+        unsupported(`${field}.filters`, 'a URLRewrite of the path, a RequestRedirect or CORS must be a filter of the rule'),
     ].filter(isProblem),
   };
 }

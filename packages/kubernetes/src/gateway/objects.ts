@@ -140,6 +140,14 @@ export interface HttpFilter {
     readonly path?: PathModifier;
     readonly statusCode?: number;
   };
+  readonly cors?: {
+    readonly allowOrigins?: readonly string[];
+    readonly allowMethods?: readonly string[];
+    readonly allowHeaders?: readonly string[];
+    readonly exposeHeaders?: readonly string[];
+    readonly allowCredentials?: boolean;
+    readonly maxAge?: number;
+  };
   readonly extensionRef?: Reference;
 }
 

@@ -50,6 +50,18 @@ describe('an API gateway', () => {
     expect(() => parseConfigEntry(route({}, { Filters: { Redirect }, Services: services }))).toThrow(problem);
   });
 
+  it.each([
+    [{ URLRewrite: { Hostname: 'a\r\nb' } }, 'must be a DNS hostname without a port'],
+    [{ CORS: { AllowOrigins: ['example.com'] } }, 'AllowOrigins, "example.com" must be * or an origin'],
+    [{ CORS: { AllowOrigins: ['https://a*.test'] } }, 'must be * or an origin'],
+    [{ CORS: { AllowOrigins: ['https://a.test|.*'] } }, 'must be * or an origin'],
+    [{ CORS: { ExposeHeaders: ['%REQ(cookie)%'] } }, 'must be * or a name'],
+    [{ CORS: { AllowHeaders: Array<string>(65).fill('a') } }, 'AllowHeaders can have at most 64 items'],
+    [{ CORS: { MaxAge: -1 } }, 'MaxAge must not be negative'],
+  ])('has no route with the filter %j', (Filters, problem) => {
+    expect(() => parseConfigEntry(route({}, { Filters }))).toThrow(problem);
+  });
+
   it('passes on durations with their unit, and a percentage of zero', () => {
     const TimeoutFilter = { RequestTimeout: '100ms', IdleTimeout: '10s' };
     const PassiveHealthCheck = { Interval: '4s', BaseEjectionTime: '9s', EnforcingConsecutive5xx: 0 };

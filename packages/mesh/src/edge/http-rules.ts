@@ -1,8 +1,9 @@
 import { messageOf } from '@lictor/base';
 import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
 import { type EdgeFilters, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
-import { type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
+import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { withCors } from './cors.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 
 export type HttpRouteRule = HttpRoute['Rules'][number];
@@ -30,7 +31,9 @@ export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
     }));
     const action = { Backends, ...redirectOf(rule) };
     return (rule.Matches.length > 0 ? rule.Matches : [EVERY_REQUEST]).flatMap((match) =>
-      atSegmentEnd({ Match: routeMatchOf(match), ...action }).map((each) => ({ rule: each, rank: rankOf(match) })),
+      atSegmentEnd({ Match: routeMatchOf(match), ...action })
+        .flatMap((each) => withCors(each, rule.Filters.CORS))
+        .map((each) => ({ rule: each, rank: rankOf(match) })),
     );
   });
 }
@@ -114,6 +117,7 @@ function filtersOf({ Filters: { Headers, URLRewrite, RetryFilter, TimeoutFilter 
   return {
     ...headerFilters(Headers, ResponseFilters.Headers),
     ...(URLRewrite?.Path && { PrefixRewrite: URLRewrite.Path }),
+    ...(URLRewrite?.Hostname && { HostRewrite: URLRewrite.Hostname }),
     ...(RetryFilter && { ...RetryFilter, NumRetries: Math.max(1, RetryFilter.NumRetries) }),
     ...(RequestTimeout !== 0 && { RequestTimeout: formatDuration(RequestTimeout) }),
     ...(IdleTimeout !== 0 && { IdleTimeout: formatDuration(IdleTimeout) }),
@@ -146,5 +150,5 @@ export function findFilterProblem({ Filters, ResponseFilters }: Filtered): strin
     ...each.Remove.map((name) => [name]),
   ]);
   const unusable = fields.find(([name = '', value = '']) => !HTTP_TOKEN.test(name) || /^host$/i.test(name) || /\p{Cc}/u.test(value));
-  return unusable && `the header ${JSON.stringify(unusable[0])} cannot be modified in this way`;
+  return unusable ? `the header ${JSON.stringify(unusable[0])} cannot be modified in this way` : findOwnFilterProblem({ Filters });
 }

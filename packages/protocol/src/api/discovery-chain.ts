@@ -102,6 +102,8 @@ export interface ServiceRoute {
   readonly Match?: { readonly HTTP?: RouteMatch };
   readonly Destination?: ChainDestination & {
     readonly PrefixRewrite?: string;
+    /** Only the rule of an API gateway sets this. */
+    readonly HostRewrite?: string;
     readonly RequestTimeout?: string;
     readonly IdleTimeout?: string;
     readonly NumRetries?: number;

@@ -71,9 +71,11 @@ export interface EdgeVirtualHost {
 
 export interface EdgeRule {
   readonly Match: RouteMatch;
-  /** The services among which requests are split. Without any, and without a redirect, the rule answers with status 500. */
+  /** The services among which requests are split. Without any, and without a redirect or a preflight, the rule answers with status 500. */
   readonly Backends: readonly EdgeBackend[];
   readonly Redirect?: EdgeRedirect;
+  /** The rule answers the preflight request of a browser itself, with status 200 and these headers. */
+  readonly Preflight?: Pick<EdgeFilters, 'ResponseHeaders'>;
 }
 
 /** The parts of the new location. Empty ones, and the query, stay those of the request. */

@@ -1,16 +1,19 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createTestServer } from '../testing/index.ts';
 
-const REDIRECTING = { Kind: 'http-route', Name: 'secure', Rules: [{ Filters: { Redirect: { Scheme: 'https' } } }] };
-
 async function writeAt(featureLevel: number, entry: Record<string, unknown>): Promise<unknown> {
   const server = await createTestServer({ connectEnabled: false, featureLevel });
   onTestFinished(() => server.stop());
   return server.port.call('ConfigEntry.Apply', { entry });
 }
 
-it('takes a redirect only once all servers know it', async () => {
-  await expect(writeAt(4, REDIRECTING)).rejects.toThrow('Redirect can be used once all servers run');
-  await expect(writeAt(4, { ...REDIRECTING, Rules: [{}] })).resolves.toBeDefined();
-  await expect(writeAt(5, REDIRECTING)).resolves.toBeDefined();
+it.each([
+  ['Redirect', { Redirect: { Scheme: 'https' } }],
+  ['CORS', { CORS: { AllowOrigins: ['*'] } }],
+  ['the Hostname of URLRewrite', { URLRewrite: { Hostname: 'inner.test' } }],
+])('takes %s only once all servers know it', async (name, Filters) => {
+  const route = { Kind: 'http-route', Name: 'new', Rules: [{ Filters }] };
+  await expect(writeAt(4, route)).rejects.toThrow(`${name} can be used once all servers run`);
+  await expect(writeAt(4, { ...route, Rules: [{}] })).resolves.toBeDefined();
+  await expect(writeAt(5, route)).resolves.toBeDefined();
 });

@@ -1,23 +1,27 @@
+import { systemClock } from '@lictor/base/system';
 import { chainBehind, createHostTable, edgeUpstreamId, withoutPort } from '@lictor/mesh/internal';
-import type { RouteMatch } from '@lictor/protocol';
+import type { Clock, RouteMatch } from '@lictor/protocol';
 import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
-import type { HeaderContext } from '../outbound/modify-headers.ts';
+import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
 import { redirectHandler } from './redirect.ts';
 import { type EdgeSettings, edgeFilters } from './request-filters.ts';
 
-export interface EdgeHandlerDeps extends EdgeSettings, HeaderContext {
+export interface EdgeHandlerDeps extends EdgeSettings, Omit<HeaderContext, 'clock'> {
+  /** The time for variables in the headers of the gateway's own answers. Default: the system's. */
+  readonly clock?: Clock;
   readonly upstreams: Upstreams;
   /** Returns the outermost layer, which observes the requests to an upstream. Without an id, it observes the gateway's local replies. */
   observe(upstreamId?: string): HttpLayer;
 }
 
 const NO_ROUTE: LocalReply = { status: 404, reason: 'no route matches', flags: 'NR' };
+const PREFLIGHT: LocalReply = { status: 200, reason: 'preflight answered' };
 const NO_SERVICE: LocalReply = { status: 500, reason: 'the rule has no service', flags: 'NC' };
 
 /** Serves one listener of an ingress or API gateway: filters, virtual host, rule, backend, and then the backend's own chain. */
@@ -47,8 +51,13 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
   return listener.Protocol === 'grpc' ? grpcBridge(handle) : handle;
 }
 
-function ruleHandler({ Match, Backends, Redirect }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
-  if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, deps));
+function ruleHandler({ Match, Backends, Redirect, Preflight }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
+  const context = { ...deps, clock: deps.clock ?? systemClock };
+  if (Preflight !== undefined) {
+    const answer = localReplyHandler(PREFLIGHT, deps);
+    return headerLayer([Preflight], context)?.(answer) ?? answer;
+  }
+  if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, context));
   const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
   const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
   return (request, response) => (handlers[choose(deps.random.float())] ?? localReplyHandler(NO_SERVICE, deps))(request, response);

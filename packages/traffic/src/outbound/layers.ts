@@ -13,7 +13,7 @@ import { hashLayer } from './hash-request.ts';
 import { type Mirror, mirrorLayer } from './mirror.ts';
 import { type HeaderContext, headerLayer } from './modify-headers.ts';
 import { compileRetryPolicy } from './retry-policy.ts';
-import { createRouter, rewriteLayer } from './router.ts';
+import { createRouter, hostRewriteLayer, rewriteLayer } from './router.ts';
 import { timeoutLayer, type Timeouts } from './timeouts.ts';
 
 export interface LayerContext extends HeaderContext {
@@ -97,6 +97,7 @@ function resolverHandler(split: Split, route: ServiceRoute, balancer: ChainLoadB
     headers && noteTargetLayer(cluster),
     headers,
     rewriteLayer(route, warn),
+    hostRewriteLayer(route),
     hashLayer(balancer, random, warn),
     timeoutLayer(timeoutsOf(destination, context), clock),
   ];

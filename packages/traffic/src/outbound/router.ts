@@ -55,6 +55,16 @@ export function rewriteLayer({ Match, Destination }: ServiceRoute, warn: Warn): 
   };
 }
 
+/** Returns a layer that gives a request the route's `HostRewrite`, or undefined when the route has none. */
+export function hostRewriteLayer({ Destination }: ServiceRoute): HttpLayer | undefined {
+  const host = Destination?.HostRewrite;
+  if (host === undefined) return undefined;
+  return (next) => (request, response) => {
+    request.authority = host;
+    return next(request, response);
+  };
+}
+
 function compileMatch({ Match }: ServiceRoute, position: number, warn: Warn): (request: CanonicalRequest) => boolean {
   try {
     return compileRouteMatch(Match?.HTTP);

@@ -36,6 +36,7 @@ function routeTo(upstream: EnvoyUpstream, nodeName: string, { Match, Destination
     route: {
       ...actionOf(upstream, nodeName),
       prefix_rewrite: Destination.PrefixRewrite,
+      host_rewrite_literal: Destination.HostRewrite,
       ...timeoutsOf(upstream, parseDuration(Destination.RequestTimeout ?? ''), parseDuration(Destination.IdleTimeout ?? '')),
       retry_policy: retryPolicy(Destination),
     },

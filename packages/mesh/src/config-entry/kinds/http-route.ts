@@ -1,4 +1,4 @@
-import type { ConfigEntry, schema } from '@lictor/protocol';
+import { type ConfigEntry, decode, type schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
 import {
   boolean,
@@ -31,7 +31,7 @@ const extProc = object({
 /** `ExtProc`, `ExtAuthz`, `Invert` and a service's `TLS` and `Limits` exist since Consul 2.x. */
 const filterFields = {
   Headers: headerFilters,
-  URLRewrite: nullPointer(object({ Path: kept(string()) })),
+  URLRewrite: nullPointer(object({ Path: kept(string()), Hostname: string() })),
   RetryFilter: nullPointer(
     object({
       NumRetries: kept(integer()),
@@ -46,8 +46,16 @@ const filterFields = {
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
 };
 const filters = object(filterFields);
-/** Consul has no redirects. */
+/** Consul has no redirects, no CORS and no `Hostname` in a rewrite. */
 const redirect = object({ Scheme: string(), Hostname: string(), Port: integer(), Path: string(), StatusCode: integer() });
+const cors = object({
+  AllowOrigins: list(string()),
+  AllowMethods: list(string()),
+  AllowHeaders: list(string()),
+  ExposeHeaders: list(string()),
+  AllowCredentials: boolean(),
+  MaxAge: integer(),
+});
 const responseFilters = object({ Headers: headerFilters });
 const queryMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()) });
 const headerMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()), Invert: boolean() });
@@ -66,7 +74,7 @@ export const httpRouteSchema = object({
   Rules: kept(
     list(
       object({
-        Filters: object({ ...filterFields, Redirect: toggle(redirect) }),
+        Filters: object({ ...filterFields, Redirect: toggle(redirect), CORS: toggle(cors) }),
         ResponseFilters: responseFilters,
         Matches: kept(
           list(
@@ -86,12 +94,18 @@ export const httpRouteSchema = object({
   Status: status,
 });
 export type HttpRoute = schema.Infer<typeof httpRouteSchema>;
+export type CorsFilter = schema.Infer<typeof cors>;
 type Rule = HttpRoute['Rules'][number];
 type RouteMatch = Rule['Matches'][number];
 
 const QUERY_MATCHES = ['exact', 'present', 'regex'];
 /** Printable ASCII without `#` and `?`. */
 export const REDIRECT_PATH = /^(?:\/[!"$->@-~]*)?$/;
+/** The groups are the scheme, the host and the port. Only `*` alone has none. */
+export const CORS_ORIGIN = /^(?:\*|(https?):\/\/(\*|(?:\*\.)?[\w.-]{1,253})(?::(\d{1,5}))?)$/;
+const CORS_NAME = /^(?:\*|[\w.-]{1,256})$/;
+const MAX_CORS_ITEMS = 64;
+const HOSTNAME = /^[\w.-]{0,253}$/;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
 
@@ -114,6 +128,8 @@ export const httpRoute = defineKind<HttpRoute>({
       if (rule.Filters.JWT !== undefined) throw rejected('http-route jwt filters are a consul enterprise feature');
       rule.Services.forEach((item, position) => validateGatewayLimits(item.Limits, `Rule[${index}], Services[${position}], Limits: `));
       validateRedirect(rule, `Rule[${index}], Redirect`);
+      const problem = [rule, ...rule.Services].map(findOwnFilterProblem).find(Boolean);
+      if (problem !== undefined) throw rejected(`Rule[${index}], ${problem}`);
       rule.Matches.forEach((item, position) => validateMatch(item, `Rule[${index}], Match[${position}]`));
     });
   },
@@ -127,16 +143,37 @@ function normaliseRule(rule: Rule): void {
   for (const service of rule.Services) if (service.Weight <= 0) service.Weight = 1;
 }
 
-export function usesRedirect({ Kind, Rules }: ConfigEntry): boolean {
-  return Kind === 'http-route' && (Rules as Partial<Rule>[] | null | undefined)?.some(({ Filters }) => Filters?.Redirect) === true;
+/** Returns the name of a filter in an entry that Consul and Lictor 0.2 do not know. */
+export function findOwnFilter(entry: ConfigEntry): string | undefined {
+  const rules = entry.Kind === 'http-route' ? decode(httpRouteSchema, entry).Rules : [];
+  if (rules.some(({ Filters }) => Filters.Redirect)) return 'Redirect';
+  if (rules.some(({ Filters }) => Filters.CORS)) return 'CORS';
+  const filtered = rules.flatMap((rule) => [rule, ...rule.Services]);
+  return filtered.some(({ Filters }) => Filters.URLRewrite?.Hostname) ? 'the Hostname of URLRewrite' : undefined;
+}
+
+/** Checks a rewritten hostname and a CORS filter, whose texts go into headers and regular expressions. */
+export function findOwnFilterProblem({ Filters: { URLRewrite, CORS } }: Pick<Rule, 'Filters'>): string | undefined {
+  const { Hostname = '' } = URLRewrite ?? {};
+  if (!HOSTNAME.test(Hostname)) return `URLRewrite, Hostname ${quote(Hostname)} must be a DNS hostname without a port`;
+  if (CORS === undefined) return undefined;
+  for (const field of ['AllowOrigins', 'AllowMethods', 'AllowHeaders', 'ExposeHeaders'] as const) {
+    if (CORS[field].length > MAX_CORS_ITEMS) return `CORS, ${field} can have at most ${MAX_CORS_ITEMS} items`;
+    const [pattern, form] =
+      field === 'AllowOrigins' ? [CORS_ORIGIN, 'an origin such as https://*.example.com:8443'] : [CORS_NAME, 'a name'];
+    const wrong = CORS[field].find((item) => !pattern.test(item));
+    if (wrong !== undefined) return `CORS, ${field}, ${quote(wrong)} must be * or ${form}`;
+  }
+  return CORS.MaxAge < 0 ? 'CORS, MaxAge must not be negative' : undefined;
 }
 
 function validateRedirect({ Filters: { Redirect, URLRewrite }, Services }: Rule, where: string): void {
   if (Redirect === undefined) return;
   const { Scheme, Hostname, Port, Path, StatusCode } = Redirect;
-  if (Services.length > 0 || URLRewrite?.Path) throw rejected(`${where} cannot be combined with Services or URLRewrite`);
+  if (Services.length > 0 || URLRewrite?.Path || URLRewrite?.Hostname)
+    throw rejected(`${where} cannot be combined with Services or URLRewrite`);
   if (!['', 'http', 'https'].includes(Scheme)) throw rejected(`${where}, Scheme should be http or https`);
-  if (!/^[\w.-]{0,253}$/.test(Hostname)) throw rejected(`${where}, Hostname ${quote(Hostname)} must be a DNS hostname without a port`);
+  if (!HOSTNAME.test(Hostname)) throw rejected(`${where}, Hostname ${quote(Hostname)} must be a DNS hostname without a port`);
   if (Port < 0 || Port > 65_535) throw rejected(`${where}, Port must be from 1 to 65535`);
   if (!REDIRECT_PATH.test(Path)) throw rejected(`${where}, Path must be a path in printable ASCII, without a query`);
   if (StatusCode !== 0 && !REDIRECT_STATUSES.includes(StatusCode))

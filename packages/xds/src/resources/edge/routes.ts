@@ -42,7 +42,8 @@ export function* addEdgeRoutes(
  * Weighted clusters could not give each backend its own router, rewrite and retries. Envoy compares all fractions of one request with the same
  * random number, so each backend's routes get the sum of the weights up to its own.
  */
-function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect }: EdgeRule): readonly Route[] {
+function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }: EdgeRule): readonly Route[] {
+  if (Preflight !== undefined) return [{ ...directResponse(Match, 200), ...headerEdits(Preflight, set.warn) }];
   if (Redirect !== undefined) return redirectRoutes(set, Match, Redirect);
   if (Backends.length === 0) return [directResponse(Match, 500)];
   const total = Backends.reduce((sum, { Weight }) => sum + Weight, 0);
