@@ -152,6 +152,27 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     expect(await ofStock()).toEqual(['stock 8080', 'stock 8080']);
   });
 
+  it('are reached by a Service without a selector, whose slice moves from one to the other', async () => {
+    const members = ['store-0', 'store-1'];
+    await apply(
+      'meshed',
+      service('primary', { selector: undefined }),
+      ...members.map((name) => pod(name, { listeners: [{ port: 5432 }] })),
+    );
+    for (const member of members) {
+      const slice = {
+        apiVersion: 'discovery.k8s.io/v1',
+        kind: 'EndpointSlice',
+        metadata: { name: 'primary', labels: { 'kubernetes.io/service-name': 'primary' } },
+        addressType: 'IPv4',
+        ports: [{ name: '', port: 5432 }],
+        endpoints: [{ addresses: [await addressOf(member)] }],
+      };
+      await apply('meshed', slice);
+      for (const caller of ['caller', 'envoy']) await expect.poll(() => answersOf(caller, ['primary']), SLOWLY).toEqual([`${member} 5432`]);
+    }
+  });
+
   it('start under a quota on limits and a LimitRange', async () => {
     const range = { type: 'Container', default: { memory: '32Mi' }, max: { memory: '200Mi' }, maxLimitRequestRatio: { memory: '2' } };
     await apply(

@@ -103,6 +103,13 @@ gateway:
         - patch
         - delete
     - apiGroups:
+        - discovery.k8s.io
+      resources:
+        - endpointslices
+      verbs:
+        - list
+        - watch
+    - apiGroups:
         - apps
       resources:
         - deployments
@@ -261,6 +268,13 @@ pods:
         - pods
         - services
         - nodes
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - discovery.k8s.io
+      resources:
+        - endpointslices
       verbs:
         - list
         - watch

@@ -14,6 +14,19 @@ describe('the backends of a route', () => {
     expect(routeTo(world(), { name: 'a', port: 80, weight: 0 }).call('/')).toBe(500);
   });
 
+  it('may be a Service without a selector, which answers 503 until its slice lists a pod in the mesh', () => {
+    const own = routeTo(world(), { name: 'manual', port: 80 }).add('Service', 'shop/manual', { spec: { ports: [{ port: 80 }] } });
+    expect([own.call('/'), own.problemsOf('HTTPRoute', 'shop/r')]).toEqual([NO_BACKEND.Name, []]);
+    const slice = { ports: [{ port: 3000 }], endpoints: [{ addresses: ['10.1.0.1'] }] };
+    own.add('EndpointSlice', 'shop/manual-1', slice, { labels: { 'kubernetes.io/service-name': 'manual' } });
+    expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([expect.stringContaining('the Service manual has no pods in the mesh')]);
+    const annotations = { 'consul.hashicorp.com/compatibility-version': '0.3' };
+    own.add('Pod', 'shop/p', { spec: { containers: [{ name: 'app' }] }, status: { podIP: '10.1.0.1' } }, { annotations });
+    own.holders.set('manual', 'shop');
+    own.protocols.set('manual', 'http');
+    expect([own.call('/'), own.problemsOf('HTTPRoute', 'shop/r')]).toEqual(['manual', []]);
+  });
+
   it('do not get the share of one that is missing', () => {
     const own = routeTo(world(), { name: 'a', port: 80, weight: 9 }, { name: 'gone', port: 80 });
     expect(own.call('/')).toBe(`a,${NO_BACKEND.Name}`);

@@ -5,6 +5,7 @@ import { GROUP, meshNameOf } from '../common/names.ts';
 import { meshServiceBehind } from '../pods/mesh-services.ts';
 import { byAge, isFinished } from '../pods/objects.ts';
 import { isProblem, Problem, unsupported } from './conditions.ts';
+import { NO_BACKEND } from './entries.ts';
 import type { BackendReference } from './objects.ts';
 import { describeKind, describeMissing, findMissingGrant, type Referrer, type Target, targetOf } from './references.ts';
 import type { View } from './view.ts';
@@ -21,6 +22,8 @@ export function resolveBackend(view: View, from: Referrer, reference: BackendRef
     findMissingGrant(view, from, target, field) ??
     (kind === 'Service' ? resolveService(view, target, reference.port, field) : resolveMeshService(view, target, field));
   if (isProblem(name)) return name;
+  if (name === NO_BACKEND.Name)
+    return from.kind === 'HTTPRoute' ? name : new Problem('BackendNotFound', field, `the Service ${target.name} has no endpoints`);
 
   const protocol = view.mesh.protocolOf(name);
   if (isHttpLike(protocol) === (from.kind === 'HTTPRoute')) return name;
@@ -36,6 +39,8 @@ function resolveService(view: View, target: Target, port: number | undefined, fi
   const ports = (service.spec?.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP');
   const chosen = ports.find((each) => each.port === port);
   if (chosen === undefined) return notFound(`the Service ${target.name} has no TCP port ${port}`);
+  // The reference is right, and its requests get 503 until somebody lists endpoints.
+  if (mesh.awaitsEndpoints(service)) return NO_BACKEND.Name;
 
   // Pods choose their names. While there are none, the names are those that a pod without annotations would most likely get.
   const pod = oldestPodOf(view, service);

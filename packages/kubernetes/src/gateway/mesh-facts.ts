@@ -1,11 +1,11 @@
 import { protocolOf } from '@lictor/mesh/internal';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { Answer, QueryOptions } from '@lictor/sdk';
-import { nameOfKey, PODS, SERVICES } from '../api/resources.ts';
+import { ENDPOINT_SLICES, nameOfKey, PODS, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
 import { recordPrefixOf, textsOf } from '../identity/records.ts';
-import { OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
+import { MANUAL_SLICES, OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
 import { PodSelection } from '../pods/selection.ts';
 import { entryKeyOf } from '../resources/entry-plan.ts';
 import type { MeshFacts } from './view.ts';
@@ -18,9 +18,11 @@ export async function followMeshFacts(clusterId: string, context: ControllerCont
   const selection = new PodSelection();
   const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
   const services = informers.of(SERVICES, { trim: trimService });
+  const slices = informers.of(ENDPOINT_SLICES, { labelSelector: MANUAL_SLICES });
+  slices.onChange((current, previous) => selection.replaceSlice(current, previous));
   services.onChange((current, previous) => selection.replaceService(current, previous));
   pods.onChange((current, previous) => selection.replacePod(current, previous));
-  for (const informer of [services, pods]) informer.onChange(onChange);
+  for (const informer of [services, slices, pods]) informer.onChange(onChange);
 
   const defaults = new Map<string, ReadonlyMap<string, ConfigEntry>>();
   const haveDefaults = DEFAULTS_KINDS.map((kind) => {
@@ -37,12 +39,13 @@ export async function followMeshFacts(clusterId: string, context: ControllerCont
     onChange();
   };
   const haveHolders = follow((query) => servers.kv.list(prefix, query), takeHolders, context);
-  await Promise.all([pods.synced, services.synced, haveHolders, ...haveDefaults]);
+  await Promise.all([pods.synced, services.synced, slices.synced, haveHolders, ...haveDefaults]);
 
   return {
     protocolOf: (service) => protocolOf((Kind, Name) => defaults.get(Kind)?.get(entryKeyOf({ Kind, Name })), service),
     holderOf: (service) => holders.get(service.toLowerCase()),
     podsOf: (service) => selection.podsOf(service).flatMap((key) => pods.get(nameOfKey(key)) ?? []),
+    awaitsEndpoints: (service) => selection.awaitsEndpoints(service),
     servicesOf: (pod) => selection.servicesOf(pod),
   };
 }

@@ -22,6 +22,7 @@ export const GATEWAY_PERMISSIONS = {
     { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
     { apiGroups: [''], resources: ['namespaces', 'pods', 'secrets'], verbs: FOLLOW },
     { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
+    { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: FOLLOW },
     { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
   ],
   namespace: [],

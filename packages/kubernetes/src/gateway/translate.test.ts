@@ -106,7 +106,7 @@ describe('a Gateway', () => {
 
 describe('statuses', () => {
   it('are written once, and a condition keeps its time while its status stays', () => {
-    const own = running().settle();
+    const own = running().settle().settle();
     own.now = '2031-01-01T00:00:00Z';
     expect(own.plan().writes.filter(({ action }) => action === 'status')).toEqual([]);
     own
@@ -163,4 +163,13 @@ describe('the objects of a Gateway', () => {
     own.add('GatewayClassConfig', 'c', { spec: { deployment: { defaultInstances: 3 } } });
     expect(replicasAfter(4)).toBe(3);
   });
+});
+
+it('gives a class its condition first, and then its features in the order of the alphabet', () => {
+  const own = new World().settle();
+  expect(own.statusOf('GatewayClass', 'consul')).not.toHaveProperty('supportedFeatures');
+  const { supportedFeatures } = own.statusOf('GatewayClass', 'consul') as { readonly supportedFeatures?: readonly { name: string }[] };
+  const names = supportedFeatures?.map(({ name }) => name);
+  expect(names).toContain('HTTPRoute');
+  expect([names, own.plan().writes]).toEqual([names?.toSorted(), []]);
 });

@@ -5,6 +5,7 @@ import { entryKeyOf } from '../resources/entry-plan.ts';
 import { classOf, DEFAULT_CLASS, defaultClass, isOwnClass } from './classes.ts';
 import { isProblem, Problem } from './conditions.ts';
 import type { WantedEntry } from './entries.ts';
+import { SUPPORTED_FEATURES } from './features.ts';
 import { gatewayEntriesOf } from './gateway-entries.ts';
 import { type CheckedGateway, checkGateways } from './gateways.ts';
 import { type CheckedRoute, checkRoutes, groupByListener } from './routes.ts';
@@ -52,7 +53,14 @@ export function* translate(view: View, now: string): Steps<Plan> {
 function classWrites(view: View, now: string): Write[] {
   const { GatewayClass } = view.objects;
   const own = GatewayClass.list().filter(isOwnClass);
-  const statuses = own.flatMap((each) => statusWrites('GatewayClass', each, classStatusOf(view, each, now)));
+  const statuses = own.flatMap((each) => {
+    const status = classStatusOf(view, each, now);
+    // The experimental definitions before 1.2 refuse the features in this form, which must not cost a class its condition.
+    const [first] = [status, { ...status, supportedFeatures: SUPPORTED_FEATURES }].flatMap((one) =>
+      statusWrites('GatewayClass', each, one),
+    );
+    return first ?? [];
+  });
   if (GatewayClass.get({ name: DEFAULT_CLASS }) !== undefined) return statuses;
   return [...statuses, { action: 'create', kind: 'GatewayClass', object: defaultClass(view.settings) }];
 }

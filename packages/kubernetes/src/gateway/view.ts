@@ -46,6 +46,8 @@ export interface MeshFacts {
   holderOf(service: string): string | undefined;
   /** Returns the pods in the mesh that a Service selects. */
   podsOf(service: Service): readonly Pod[];
+  /** Whether a Service has no selector and no endpoints. */
+  awaitsEndpoints(service: Service): boolean;
   /** Returns the Services that select a pod. */
   servicesOf(pod: Pod): readonly Service[];
 }

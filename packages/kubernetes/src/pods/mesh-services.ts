@@ -3,7 +3,7 @@ import type { ServiceAddress } from '@lictor/protocol';
 import type { Pod, Service } from '../api/resources.ts';
 import { runningContainers } from '../common/annotation-values.ts';
 import type { ServiceOptions } from '../common/annotations.ts';
-import { byAge } from './objects.ts';
+import { byAge, hasSelector } from './objects.ts';
 import { protocolOfPort } from './protocols.ts';
 
 /** One service of the mesh that a pod provides. */
@@ -32,16 +32,23 @@ interface Front {
   readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number; readonly protocol: string }[];
 }
 
-type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'>;
+type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'> & { readonly compatibilityVersion?: string };
 
 /** Returns the services of a pod that `selecting` select. There is at least one, and the first is the pod's identity as a caller. */
 export function meshServicesOf(pod: Pod, selecting: readonly Service[], options: Options): ProvidedService[] {
   const { serviceNames, servicePorts, kubernetesService } = options;
   const mainPort = servicePorts[0] ?? pod.spec?.containers[0]?.ports?.find(isTcp)?.containerPort;
-  const chosen = selecting.filter(({ metadata }) => metadata.name === (kubernetesService ?? metadata.name));
+  const counted = options.compatibilityVersion === '0.2' ? selecting.filter(hasSelector) : selecting;
+  const chosen = counted.filter(({ metadata }) => metadata.name === (kubernetesService ?? metadata.name));
   const fronts = rankedFronts(pod, chosen, serviceNames[0] ?? accountOf(pod), mainPort);
   if (serviceNames.length > 1) return namedServices(serviceNames, servicePorts, fronts, mainPort);
-  if (serviceNames.length === 0 && fronts.length > 0) return selectedServices(fronts, mainPort, servicePorts.length > 0);
+  if (serviceNames.length === 0 && fronts.length > 0) {
+    const selected = selectedServices(fronts, mainPort, servicePorts.length > 0);
+    if (fronts.some(({ service }) => hasSelector(service))) return selected;
+    // A slice can list a pod only after it has started, and must not change the identity that it has by then.
+    const own = selected.find(({ name }) => name === fallbackName(pod)) ?? meshService(fallbackName(pod), mainPort ?? 0, undefined);
+    return [own, ...selected.filter((each) => each !== own)];
+  }
   const only = meshService(serviceNames[0] ?? fallbackName(pod), mainPort ?? fronts[0]?.ports[0]?.target ?? 0, fronts[0]);
   return [{ ...only, fronts: fronts.map(({ service }) => service) }];
 }
@@ -68,7 +75,7 @@ export function meshServiceBehind(
   options: Options,
 ): ProvidedService | undefined {
   const isAsked = (each: Service | undefined): boolean => each?.metadata.name === service.metadata.name;
-  const target = portsOf(pod, service).find((each) => each.port === port)?.target;
+  const target = portsOf(pod, selecting.find(isAsked) ?? service).find((each) => each.port === port)?.target;
   const provided = meshServicesOf(pod, selecting, options);
   const atTarget = provided.filter((each) => each.port === target);
   return atTarget.find((each) => isAsked(each.service)) ?? atTarget[0] ?? provided.find(({ fronts }) => fronts.some(isAsked));
@@ -91,6 +98,7 @@ export function clusterIpsOf(service: Service | undefined): string[] {
 /** The order decides the pod's identity. Age comes before the name, so that a Service which is added later seldom changes it. */
 function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, mainPort: number | undefined): Front[] {
   const merits = (front: Front): number =>
+    Number(hasSelector(front.service)) * 8 +
     Number(front.service.metadata.name === ownName) * 4 +
     Number(leadsTo(front, mainPort)) * 2 +
     Number(clusterIpOf(front.service) !== undefined);

@@ -1,9 +1,11 @@
-import type { KubeNode, KubeObject, Pod, Service } from '../api/resources.ts';
+import { type EndpointSlice, keyOf, type KubeNode, type KubeObject, type Pod, type Service } from '../api/resources.ts';
 import type { Container } from '../common/annotation-reader.ts';
 import { GROUP, INJECT_STATUS } from '../common/names.ts';
 
 /** consul-k8s gives its pods the same status, and this label besides. They stay its own while both run in one cluster. */
 export const OWN_PODS = `${INJECT_STATUS}=injected,!${GROUP}/connect-inject-managed-by`;
+/** The slices of Services with a selector say nothing new, and change all the time. */
+export const MANUAL_SLICES = 'endpointslice.kubernetes.io/managed-by!=endpointslice-controller.k8s.io';
 export const IGNORE_LABEL = `${GROUP}/service-ignore`;
 const REGION_LABEL = 'topology.kubernetes.io/region';
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
@@ -49,6 +51,14 @@ export function trimNode(node: KubeNode): KubeNode {
     metadata: { ...identify(node), labels: pick(node.metadata.labels, REGION_LABEL, ZONE_LABEL) },
     status: { conditions: [{ type: 'Ready', status: isNodeReady(node) ? 'True' : 'False' }] },
   } as KubeNode;
+}
+
+export function hasSelector({ spec }: Service): boolean {
+  return Object.keys(spec?.selector ?? {}).length > 0;
+}
+
+export function serviceKeyOf({ metadata: { namespace, labels } }: EndpointSlice): string {
+  return keyOf({ namespace, name: labels?.['kubernetes.io/service-name'] ?? '' });
 }
 
 export function isNodeReady(node: KubeNode | undefined): boolean {

@@ -256,3 +256,17 @@ describe('the protocols of a pod', () => {
     expect([protocolsOf(current, {}), protocolsOf(current, { services: [WEB], holders: { web: 'bank' } })]).toEqual([[], []]);
   });
 });
+
+describe('a Service without a selector', () => {
+  const manual = serviceWith('primary', { selector: {} });
+
+  it('gives a pod a further service, and never its identity', () => {
+    const pod = annotated({ 'compatibility-version': '0.3' });
+    const namesWith = (...services: Service[]): string[] => plan(pod, { services }).needed.map(({ name }) => name);
+    expect([namesWith(), namesWith(manual), namesWith(manual, WEB)]).toEqual([['web-1'], ['web-1', 'primary'], ['web', 'primary']]);
+  });
+
+  it('counts for no pod with the defaults of 0.2', () => {
+    expect(outline(plan(annotated({}), { services: [manual] }))).toEqual(['web-1:8080']);
+  });
+});

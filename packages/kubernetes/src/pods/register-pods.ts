@@ -1,10 +1,10 @@
-import { NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
+import { ENDPOINT_SLICES, NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { repeatRounds } from '../common/rounds.ts';
 import { API_HOST, keepAuthMethod } from '../identity/auth-method.ts';
 import { sweepTokens } from '../identity/tokens.ts';
-import { isFinished, isNodeReady, OWN_PODS, trimNode, trimPod, trimService } from './objects.ts';
+import { isFinished, isNodeReady, MANUAL_SLICES, OWN_PODS, trimNode, trimPod, trimService } from './objects.ts';
 import { portProtocolsOf } from './protocols.ts';
 import { Roster } from './roster.ts';
 
@@ -19,9 +19,10 @@ export async function registerPods(context: ControllerContext, apiHost = API_HOS
   const clusterId = await readClusterId(context);
   const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
   const services = informers.of(SERVICES, { trim: trimService });
+  const slices = informers.of(ENDPOINT_SLICES, { labelSelector: MANUAL_SLICES });
   const nodes = informers.of(NODES, { trim: trimNode });
   const authMethod = settings.global.acls.manageSystemACLs ? keepAuthMethod(apiHost, context) : undefined;
-  await new Roster({ pods, services, nodes, clusterId, authMethod }, context).start();
+  await new Roster({ pods, services, slices, nodes, clusterId, authMethod }, context).start();
   planned.resolve();
 
   // A pod of a lost node terminates for ever, because only its kubelet could confirm the end.

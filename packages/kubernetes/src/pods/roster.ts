@@ -1,7 +1,7 @@
 import { coalesce, messageOf, sleep, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Informer } from '../api/informer.ts';
-import { keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
+import { type EndpointSlice, keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { catalogNodeOf } from '../common/names.ts';
 import { SetIndex } from '../common/set-index.ts';
@@ -19,6 +19,7 @@ import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 export interface RosterSources {
   readonly pods: Informer<Pod>;
   readonly services: Informer<Service>;
+  readonly slices: Informer<EndpointSlice>;
   readonly nodes: Informer<KubeNode>;
   readonly clusterId: string;
   /** Resolves when the auth method exists. It is undefined without ACLs. */
@@ -58,12 +59,13 @@ export class Roster implements Tenants {
 
   /** Resolves when all pods are planned, and the writing has begun. */
   async start(): Promise<void> {
-    const { pods, services, nodes } = this.#sources;
+    const { pods, services, slices, nodes } = this.#sources;
     const { signal } = this.#context;
     services.onChange((current, previous) => this.#onService(current, previous));
+    slices.onChange((current, previous) => this.#selection.replaceSlice(current, previous).forEach((key) => this.#touch(key)));
     nodes.onChange((current, previous, name) => this.#onNode(current, previous, name));
     pods.onChange((_current, _previous, key) => this.#touch(key));
-    await Promise.all([pods.synced, services.synced, nodes.synced, this.#names.start()]);
+    await Promise.all([pods.synced, services.synced, slices.synced, nodes.synced, this.#names.start()]);
     // Of two namespaces that want a name without a record, the one with the oldest pod gets it.
     this.#stale.clear();
     for (const { metadata } of pods.list().sort(byAge)) this.#stale.add(keyOf(metadata));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { podWith, serviceWith } from '../testing/pods.ts';
+import type { EndpointSlice } from '../api/resources.ts';
+import { podWith, runningAt, serviceWith } from '../testing/pods.ts';
 import { IGNORE_LABEL } from './objects.ts';
 import { PodSelection } from './selection.ts';
 
@@ -27,6 +28,32 @@ describe('the selection of pods by Services', () => {
     const selection = filled();
     expect(pods.map((pod) => selection.servicesOf(pod).map(({ metadata }) => metadata.name))).toEqual([['web', 'blue'], ['web'], [], []]);
     expect(services.map((service) => selection.podsOf(service))).toEqual([['shop/web-1', 'shop/web-2'], ['shop/web-1'], [], [], [], []]);
+  });
+
+  it('gives a Service without a selector the ready pods of its slices, with their ports, and no pod of another namespace', () => {
+    const selection = filled();
+    const [primary, standby] = ['10.1.0.7', '10.1.0.8'].map((address, at) => podWith(`db-${at + 7}`, { status: runningAt(address) }));
+    const foreign = podWith('db-9', { namespace: 'bank', status: runningAt('10.1.0.9') });
+    for (const pod of [primary, standby, foreign]) selection.replacePod(pod, undefined);
+    const manual = serviceWith('manual', { selector: {} });
+    const sliceWith = (ready: string): EndpointSlice => ({
+      metadata: { name: 'any', namespace: 'shop', labels: { 'kubernetes.io/service-name': 'manual' } },
+      addressType: 'IPv4',
+      ports: [{ name: 'http', port: 5432 }],
+      endpoints: ['7', '8', '9'].map((last) => ({ addresses: [`10.1.0.${last}`], conditions: { ready: [ready, '9'].includes(last) } })),
+    });
+    const [first, second] = [sliceWith('7'), sliceWith('8')];
+    expect(selection.awaitsEndpoints(manual)).toBe(true);
+    expect(selection.replaceSlice(first, undefined)).toEqual(['shop/db-7']);
+    expect([primary, standby, foreign].map((pod) => selection.servicesOf(pod!).map(({ spec }) => spec?.ports))).toEqual([
+      [[{ name: 'http', port: 80, targetPort: 5432 }]],
+      [],
+      [],
+    ]);
+    expect(selection.replaceSlice(second, first)).toEqual(['shop/db-7', 'shop/db-8']);
+    expect([selection.podsOf(manual), selection.awaitsEndpoints(manual)]).toEqual([['shop/db-8'], false]);
+    selection.replaceService(undefined, manual);
+    expect(selection.servicesOf(standby!)).toEqual([]);
   });
 
   it('follows changes of labels and selectors', () => {

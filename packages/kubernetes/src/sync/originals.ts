@@ -4,11 +4,10 @@ import type { Informer } from '../api/informer.ts';
 import { ENDPOINT_SLICES, type EndpointSlice, keyOf, type KubeNode, NODES, type Service, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { SetIndex } from '../common/set-index.ts';
+import { serviceKeyOf } from '../pods/objects.ts';
 import { type CopyOptions, parseService } from './annotations.ts';
 import type { Original } from './copies.ts';
 import { targetsOf } from './targets.ts';
-
-const SERVICE_LABEL = 'kubernetes.io/service-name';
 
 interface Copied {
   readonly service: Service;
@@ -92,10 +91,6 @@ export class Originals {
 
 function nameOf({ options }: Copied): string {
   return foldName(options.name);
-}
-
-function serviceKeyOf({ metadata: { namespace, labels } }: EndpointSlice): string {
-  return keyOf({ namespace, name: labels?.[SERVICE_LABEL] ?? '' });
 }
 
 function sortedByKey<T>(items: Iterable<T>, objectOf: (item: T) => Service | EndpointSlice): T[] {

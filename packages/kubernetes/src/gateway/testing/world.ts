@@ -3,7 +3,7 @@ import { parseConfigEntry } from '@lictor/mesh';
 import { apiGatewayConfig, compileRouteMatch, createHostTable } from '@lictor/mesh/internal';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { EdgeConfig, EdgeRule } from '@lictor/protocol/internal';
-import { keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
+import { type EndpointSlice, keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
 import type { Settings } from '../../common/settings.ts';
 import { PodSelection } from '../../pods/selection.ts';
 import type { EntryOutcome } from '../../resources/entry-keeper.ts';
@@ -34,7 +34,7 @@ export class World {
     this.#settings = settingsWith(values);
   }
 
-  add(kind: keyof Kinds | 'Pod', key: string, fields: object = {}, more: object = {}): this {
+  add(kind: keyof Kinds | 'Pod' | 'EndpointSlice', key: string, fields: object = {}, more: object = {}): this {
     const [name = '', namespace] = key.split('/').toReversed();
     const creationTimestamp = new Date(Date.UTC(2029, 0, 1, 0, 0, ++this.#count)).toISOString().replace('.000', '');
     const metadata = { name, ...(namespace && { namespace }), uid: `uid-${this.#count}`, generation: 1, creationTimestamp, ...more };
@@ -142,6 +142,7 @@ export class World {
     const selection = new PodSelection();
     for (const pod of this.#of('Pod').values()) selection.replacePod(pod as Pod, undefined);
     for (const service of this.#of('Service').values()) selection.replaceService(service as Service, undefined);
+    for (const slice of this.#of('EndpointSlice').values()) selection.replaceSlice(slice as EndpointSlice, undefined);
     const synced = { state: 'synced', wasWritten: false, stored: undefined } as const;
     return {
       settings: this.#settings,
@@ -151,6 +152,7 @@ export class World {
         protocolOf: (service) => this.protocols.get(service) ?? 'tcp',
         holderOf: (service) => this.holders.get(service),
         podsOf: (service) => selection.podsOf(service).map((key) => this.#of('Pod').get(key) as Pod),
+        awaitsEndpoints: (service) => selection.awaitsEndpoints(service),
         servicesOf: (pod) => selection.servicesOf(pod),
       },
       outcomeOf: ({ Name }) => (this.outcomes.has(Name) ? this.outcomes.get(Name) : synced),
