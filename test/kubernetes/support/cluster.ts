@@ -42,8 +42,13 @@ export class KubernetesCluster {
     } finally {
       await up;
     }
-    await this.#script('load-image', archive);
+    await this.loadImage(archive);
     rmSync(archive);
+  }
+
+  /** Gives all nodes the images of an archive that `docker save` has written. */
+  async loadImage(archive: string): Promise<void> {
+    await this.#script('load-image', archive);
   }
 
   /** Runs a script of bash, which ends at the first command that fails. */

@@ -1,0 +1,28 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+const API = 'sigs.k8s.io/gateway-api';
+const VERSION = 'v1.6.3';
+/** Compiling the clients of Kubernetes takes most of the time, so nothing is optimised. */
+const FAST = "-gcflags='all=-N -l -dwarf=false' -ldflags='-s -w'";
+
+/**
+ * Builds the program `suite` in a folder. Returns the folder of the API's definitions, and an archive with the echo server under the names
+ * of the images that the suite's manifests ask for.
+ */
+export async function buildSuite(folder: string): Promise<{ readonly definitions: string; readonly image: string }> {
+  const script = `export CGO_ENABLED=0
+    source_of() { go list -m -f '{{.Dir}}' "$1"; }
+    go mod init runner
+    go get -t ${API}@${VERSION} ${API}/conformance@${VERSION} ${API}/conformance/echo-basic@${VERSION}
+    go build ${FAST} -o . ${API}/conformance/echo-basic
+    go test ${FAST} -vet=off -c -o suite ${API}/conformance
+    names=$(grep -rhoP 'image: \\K\\S*/echo-basic:\\S+' "$(source_of ${API}/conformance)"/{base,tests} | sort -u)
+    for name in $names; do tar -c echo-basic | docker import -c 'ENTRYPOINT ["/echo-basic"]' -c 'USER 65532:65532' - "$name" >&2; done
+    docker save --output image.tar $names
+    docker rmi $names >&2
+    source_of ${API}`;
+  const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd: folder });
+  return { definitions: join(stdout.trim(), 'config/crd/standard'), image: join(folder, 'image.tar') };
+}

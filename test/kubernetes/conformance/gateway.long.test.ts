@@ -1,0 +1,47 @@
+// Runs the conformance suite of the Gateway API against the chart. Go builds the suite and its echo server from their published modules.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { missingPrograms } from '../../support/process.ts';
+import { canRunNodes, KubernetesCluster } from '../support/cluster.ts';
+import { buildSuite } from './build-suite.ts';
+
+const HERE = import.meta.dirname;
+const LONG_MS = 20 * 60_000;
+
+describe.runIf(canRunNodes() && missingPrograms('go').length === 0)('the conformance suite of the Gateway API', () => {
+  const cluster = new KubernetesCluster();
+  const folder = mkdtempSync(join(tmpdir(), 'lictor-conformance-'));
+
+  beforeAll(async () => {
+    const { definitions, image } = await buildSuite(folder);
+    await cluster.start(2);
+    await cluster.loadImage(image);
+    await cluster.sh(`kubectl apply --server-side -f ${definitions}
+      helm install lictor deploy/helm/lictor -n lictor --create-namespace -f ${HERE}/values.yaml --wait --timeout 10m
+      kubectl apply -f ${HERE}/cluster.yaml
+      kubectl wait gatewayclass/consul --for=create --timeout 5m
+      kubectl wait gatewayclass/consul --for=jsonpath='{.status.supportedFeatures[0].name}' --timeout 5m`);
+  }, LONG_MS);
+  afterAll(async () => {
+    await cluster.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it('passes the core of GATEWAY-HTTP, and the tests of all features that the class lists', { timeout: LONG_MS }, async () => {
+    const { code, stdout } = await cluster.attempt(`cd ${folder}
+      ./suite -test.run '^TestConformance$' -test.parallel 16 --conformance-options-file ${HERE}/options.yaml --report-output report.yaml 2>&1`);
+    expect(code, stdout.slice(-20_000)).toBe(0);
+    expect(parse(readFileSync(join(folder, 'report.yaml'), 'utf8'))).toMatchObject({
+      profiles: [
+        {
+          name: 'GATEWAY-HTTP',
+          core: { statistics: { Passed: 36, Failed: 0, Skipped: 0 } },
+          extended: { statistics: { Passed: 28, Failed: 0, Skipped: 0 } },
+        },
+      ],
+    });
+  });
+});
