@@ -62,7 +62,11 @@ export class Machine {
     // The files cannot turn this port off, because Consul 1.8 does not know it.
     const ports = program === LICTOR ? ['-grpc-tls-port=-1'] : [];
     this.agent = this.spawn('agent', `-config-dir=${this.configDir}`, ...ports, ...flags);
+    // Consul 1.8 starts with its legacy ACLs, which know no token with a service identity, and changes its tag when it leaves them.
+    const aclMode = async (): Promise<string | undefined> =>
+      (await this.api.http.query<{ Member: { Tags: Record<string, string> } }>('/v1/agent/self')).value.Member.Tags['acls'];
     const isReady = async (): Promise<boolean> =>
+      (program === LICTOR || (await aclMode()) === '1') &&
       (await this.api.connect.caRoots()).value.ActiveRootID !== '' &&
       (await this.api.http.list('/v1/acl/policies')).value.length > 0 &&
       (await this.api.health.node(this.name)).value.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'passing');
