@@ -64,24 +64,14 @@ export function loadLibc(subject: string): Libc {
 
 /** Returns the call by which glibc's allocator gives free memory back to the system. With another C library it does nothing. */
 export function loadMallocTrim(): () => void {
-  try {
-    const { functions } = loadFfi('Calls of the allocator').dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
-    return () => void functions.malloc_trim(0n);
-  } catch {
-    return () => undefined;
-  }
+  const trim = findFunction('malloc_trim', ['u64']);
+  return () => void trim?.(0n);
 }
 
 /** Returns the call that removes the synced pages of a file from the page cache. On another system than Linux it does nothing. */
 export function loadDropPageCache(): (file: number) => void {
-  if (process.platform !== 'linux') return () => undefined;
-  try {
-    const signature = { arguments: ['i32', 'i64', 'i64', 'i32'], return: 'i32' };
-    const { functions } = loadFfi('Calls of fadvise').dlopen(null, { posix_fadvise: signature });
-    return (file) => void functions.posix_fadvise(file, 0n, 0n, POSIX_FADV_DONTNEED);
-  } catch {
-    return () => undefined;
-  }
+  const advise = process.platform === 'linux' ? findFunction('posix_fadvise', ['i32', 'i64', 'i64', 'i32']) : undefined;
+  return (file) => void advise?.(file, 0n, 0n, POSIX_FADV_DONTNEED);
 }
 
 /**
@@ -89,15 +79,19 @@ export function loadDropPageCache(): (file: number) => void {
  * any error, and on another system than Linux.
  */
 export function loadAccept(): (listener: number) => number | undefined {
-  if (process.platform !== 'linux') return () => undefined;
+  const accept = process.platform === 'linux' ? findFunction('accept4', ['i32', 'u64', 'u64', 'i32']) : undefined;
+  return (listener) => {
+    const descriptor = Number(accept?.(listener, 0n, 0n, SOCK_CLOEXEC) ?? -1);
+    return descriptor < 0 ? undefined : descriptor;
+  };
+}
+
+/** Binds a function of the C library that returns an int. The result is undefined when the library lacks it, or Node lacks `node:ffi`. */
+function findFunction(name: string, parameters: readonly string[]): ForeignFunction | undefined {
   try {
-    const { functions } = loadFfi('Calls of accept').dlopen(null, { accept4: { arguments: ['i32', 'u64', 'u64', 'i32'], return: 'i32' } });
-    return (listener) => {
-      const descriptor = Number(functions.accept4(listener, 0n, 0n, SOCK_CLOEXEC));
-      return descriptor < 0 ? undefined : descriptor;
-    };
+    return loadFfi(`Calls of ${name}`).dlopen(null, { [name]: { arguments: parameters, return: 'i32' } }).functions[name];
   } catch {
-    return () => undefined;
+    return undefined;
   }
 }
 

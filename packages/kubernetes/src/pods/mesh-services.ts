@@ -3,6 +3,7 @@ import type { ServiceAddress } from '@lictor/protocol';
 import type { Pod, Service } from '../api/resources.ts';
 import { runningContainers } from '../common/annotation-values.ts';
 import type { ServiceOptions } from '../common/annotations.ts';
+import type { CompatibilityVersion } from '../common/compatibility.ts';
 import { byAge, hasSelector } from './objects.ts';
 import { protocolOfPort } from './protocols.ts';
 
@@ -32,7 +33,9 @@ interface Front {
   readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number; readonly protocol: string }[];
 }
 
-type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'> & { readonly compatibilityVersion?: string };
+type Options = Pick<ServiceOptions, 'serviceNames' | 'servicePorts' | 'kubernetesService'> & {
+  readonly compatibilityVersion?: CompatibilityVersion;
+};
 
 /** Returns the services of a pod that `selecting` select. There is at least one, and the first is the pod's identity as a caller. */
 export function meshServicesOf(pod: Pod, selecting: readonly Service[], options: Options): ProvidedService[] {

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@lictor/base';
+import { foldName } from '@lictor/protocol/internal';
 import type { ControllerContext } from '../common/context.ts';
 import { GRACE_MS } from '../identity/mesh-name.ts';
 
@@ -70,7 +71,7 @@ class PortProtocols {
   }
 
   #count(vote: ProtocolVote, step: 1 | -1): void {
-    const name = vote.name.toLowerCase();
+    const name = foldName(vote.name);
     const tally: Tally = this.#tallies.get(name) ?? { protocol: '', counts: new Map() };
     this.#tallies.set(name, tally);
     const count = (tally.counts.get(vote.protocol) ?? 0) + step;

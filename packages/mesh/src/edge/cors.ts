@@ -3,10 +3,10 @@ import type { EdgeFilters, EdgeRule } from '@lictor/protocol/internal';
 import { CORS_ORIGIN, type CorsFilter } from '../config-entry/kinds/http-route.ts';
 import { quoteRegex } from '../regex.ts';
 import { headerFilters } from './filters.ts';
+import { SCHEME_PORTS } from './hosts.ts';
 
 const REQUESTED_METHOD = 'access-control-request-method';
 const REQUESTED_HEADERS = 'access-control-request-headers';
-const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '443' };
 /** The answer depends on the origin also when that is not allowed, which a cache has to know. */
 const VARIES: HeaderModifiers = { Add: { vary: 'origin' } };
 
@@ -56,7 +56,7 @@ function listHeader(name: string, items: readonly string[], asked?: string): Rec
 function originRegexOf(origin: string): string {
   const [, scheme, host = '', port] = CORS_ORIGIN.exec(origin.toLowerCase()) ?? [];
   if (scheme === undefined) return '.+';
-  const usual = DEFAULT_PORTS[scheme];
+  const usual = String(SCHEME_PORTS[scheme]);
   const hosts = host.startsWith('*') ? `[a-z0-9._-]+${quoteRegex(host.slice(1))}` : quoteRegex(host);
   return `${scheme}://${hosts}${(port ?? usual) === usual ? `(?::${usual})?` : `:${port}`}`;
 }

@@ -1,5 +1,8 @@
 import type { EdgeVirtualHost } from '@lictor/protocol/internal';
 
+/** The port that a URL has when it names none. */
+export const SCHEME_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443 };
+
 const PORT = /:\d+$/;
 
 /** Finds the value for a host or server name in Envoy's order: exact, longest `*suffix`, longest `prefix*`, `*`. */

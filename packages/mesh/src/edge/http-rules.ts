@@ -5,6 +5,7 @@ import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-e
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { withCors } from './cors.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
+import { SCHEME_PORTS } from './hosts.ts';
 
 export type HttpRouteRule = HttpRoute['Rules'][number];
 type Match = HttpRouteRule['Matches'][number];
@@ -18,7 +19,6 @@ export interface RankedRule {
 
 const EVERY_REQUEST: Match = { Path: { Match: 'prefix', Value: '/' }, Headers: [], Query: [], Method: '' };
 const PATH_FIELDS: Readonly<Record<string, string>> = { exact: 'PathExact', prefix: 'PathPrefix', regex: 'PathRegex' };
-const SCHEME_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443 };
 const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix: 'Prefix', suffix: 'Suffix', regex: 'Regex' };
 
 /** The rules of a route, one for each of its matches. */

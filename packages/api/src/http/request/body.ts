@@ -45,7 +45,7 @@ export function readBody(
 function joinChunks(chunks: readonly Buffer[], message: RequestMessage): Buffer {
   if (chunks.length === 1 && chunks[0] !== undefined) return chunks[0];
   const body = Buffer.concat(chunks);
-  // Node's parser of HTTP/1 makes a buffer for each chunk, which nobody else has.
+  // Node's parser of HTTP/1 copies each chunk into a new buffer, and keeps no reference to it.
   if (message instanceof IncomingMessage) for (const chunk of chunks) freeBytes(chunk);
   return body;
 }
