@@ -20,8 +20,8 @@ interface WatchState {
   /** When the previous answer arrived. */
   readonly shownMs: number;
   readonly waitMs: number;
-  /** Whether the server is catching up, so that its leader may answer a stale read instead. */
-  readonly isBehind: boolean;
+  /** Whether the server is catching up, so that its leader may answer a stale read instead. It is final when the call has reached the server. */
+  isBehind: boolean;
 }
 
 /** Follows a key by blocking queries to one server as long as that runs. */
@@ -52,9 +52,9 @@ export class Watcher {
     while (server.isUp && !this.#world.isOver && random.float() > 0.05) {
       this.#world.counts.operations++;
       const waitMs = pick(random, [300, 1000, 3000]) ?? 1000;
-      const isBehind = server.server.consensus.isCatchingUp === true;
+      const state = { minIndex, shownMs, waitMs, isBehind: server.server.consensus.isCatchingUp === true };
       const askedMs = this.#world.scheduler.nowMs;
-      const answer = await this.#block(server, { minIndex, shownMs, waitMs, isBehind });
+      const answer = await this.#block(server, state);
       const answeredMs = this.#world.scheduler.nowMs;
       if (answer.kind !== 'ok') {
         await think(this.#world);
@@ -62,20 +62,24 @@ export class Watcher {
       }
       // An index that decreases means that the state was replaced, so start again. The leader's index may be ahead of this server's.
       const { index } = answer.reply.meta;
-      minIndex = index < minIndex || isBehind || server.wasOutdatedSince(askedMs) ? 0 : index;
+      minIndex = index < minIndex || state.isBehind || server.wasOutdatedSince(askedMs) ? 0 : index;
       shownMs = answeredMs;
     }
   }
 
-  #block(server: ServerProcess, { minIndex, shownMs, waitMs, isBehind }: WatchState): Promise<CallOutcome<ReadReply<unknown>>> {
+  #block(server: ServerProcess, state: WatchState): Promise<CallOutcome<ReadReply<unknown>>> {
+    const { minIndex, shownMs, waitMs } = state;
     const { caller, answers, counts, scheduler } = this.#world;
     const isStale = this.#consistency === 'stale';
-    let isOwnState = isStale && !isBehind;
+    let isOwnState = false;
     const key = this.#key;
     let floor = 0;
     let sinceMs = 0;
     const before = (): void => {
       sinceMs = scheduler.nowMs;
+      // A paused server first handles the messages that came before this call, and may learn from them that it is behind.
+      state.isBehind = server.server.consensus.isCatchingUp === true;
+      isOwnState = isStale && !state.isBehind;
       if (isOwnState) floor = server.server.store.appliedIndex;
       else if (!isStale) floor = answers.acknowledged;
     };
@@ -94,7 +98,7 @@ export class Watcher {
       if (!isPassedOn) this.#checkOrder(server, minIndex, reply.meta.index);
     };
     const options = { query: { consistency: this.#consistency, minIndex, maxWaitMs: waitMs } };
-    const withinMs = isStale ? (waitMs + (isBehind ? CATCH_UP_MS : 0)) * OVERTIME : waitMs * OVERTIME + CALL_MS;
+    const withinMs = isStale ? (waitMs + (state.isBehind ? CATCH_UP_MS : 0)) * OVERTIME : waitMs * OVERTIME + CALL_MS;
     if (key === PREFIX) return caller.call(server, 'KVS.List', { prefix: key }, options, { before, after, withinMs });
     return caller.call(server, 'KVS.Get', { key }, options, { before, after, withinMs });
   }
