@@ -36,6 +36,18 @@ function createQueue(limits: Partial<FairQueueLimits> = {}) {
 }
 
 describe('a fair queue', () => {
+  it('lets a caller start slowly, which holds up no other, and anew after a pause', async () => {
+    const { ask, callers, releaseOldest } = createQueue({ initialBytes: 20 });
+    await ask('busy', 10, 40);
+    await ask('other', 10, 2);
+    expect(callers()).toEqual(['busy', 'busy', 'other', 'other']);
+    for (let ended = 0; ended < 34; ended++) await releaseOldest();
+    expect(callers()).toHaveLength(4);
+    while (callers().length > 0) await releaseOldest();
+    await ask('busy', 10, 40);
+    expect(callers()).toHaveLength(2);
+  });
+
   it('makes a busy caller wait, and admits a quiet one at once', async () => {
     const { ask, callers } = createQueue();
     await ask('storm', 50, 40);

@@ -5,6 +5,8 @@ export interface FairQueueLimits {
   readonly sharedBytes: number;
   /** What all callers may hold together, before those that hold nothing have to wait too. */
   readonly maxBytes: number;
+  /** What one caller may hold when it begins. That grows as its requests end, like TCP's slow start. Default: no limit of its own. */
+  readonly initialBytes?: number;
   /** A request of at most this size never waits while its caller holds nothing. */
   readonly smallBytes: number;
   /** The time after which an admitted request no longer counts, so that one that waits for its client or a leader holds up no other. */
@@ -24,6 +26,7 @@ export interface Permit {
 interface Caller {
   readonly name: string;
   bytes: number;
+  windowBytes: number;
   readonly waiting: Waiter[];
 }
 
@@ -40,6 +43,8 @@ interface Hold {
 }
 
 const EXPIRY_CHECK_MS = 250;
+/** A caller's window grows by this share of each request that ends. */
+const WINDOW_GROWTH = 1 / 16;
 
 /**
  * Limits the bytes that requests hold at once, and shares them between callers.
@@ -66,14 +71,18 @@ export class FairQueue {
 
   /** Returns a promise only when the request has to wait. It resolves with undefined when the request is shed. */
   admit(name: string, bytes: number): Permit | Promise<Permit | undefined> {
-    const caller = this.#callers.get(name) ?? { name, bytes: 0, waiting: [] };
+    const caller = this.#callers.get(name) ?? { name, bytes: 0, windowBytes: this.#limits.initialBytes ?? Infinity, waiting: [] };
     this.#callers.set(name, caller);
     const isNext = caller.waiting.length === 0 && (this.#turns.size === 0 || caller.bytes === 0);
-    if (isNext && this.#fits(caller, bytes)) return this.#grant(caller, bytes);
+    if (isNext && isWithinWindow(caller, bytes) && this.#fits(caller, bytes)) return this.#grant(caller, bytes);
     if (caller.waiting.length >= this.#limits.maxWaitingPerCaller) return Promise.resolve(undefined);
     this.#turns.add(caller);
     if (!this.#isExpiring) this.#expireLater();
-    return new Promise((resolve) => caller.waiting.push({ bytes, sinceMs: this.#clock.monotonic(), resolve }));
+    return new Promise((resolve) => {
+      // The callers before this one may wait only for their own windows.
+      if (caller.waiting.push({ bytes, sinceMs: this.#clock.monotonic(), resolve }) === 1 && this.#fits(caller, bytes))
+        this.#admitWaiting();
+    });
   }
 
   #fits(caller: Caller, bytes: number): boolean {
@@ -96,6 +105,7 @@ export class FairQueue {
   }
 
   #release(hold: Hold): void {
+    hold.caller.windowBytes += WINDOW_GROWTH * hold.bytes;
     this.#resize(hold, 0);
     if (!this.#holds.delete(hold)) return;
     this.#forgetIfIdle(hold.caller);
@@ -107,7 +117,8 @@ export class FairQueue {
     let isBlocked = false;
     for (const caller of this.#turns) {
       const [next] = caller.waiting;
-      if (next === undefined || (isBlocked && caller.bytes > 0) || !this.#fits(caller, next.bytes)) {
+      if (next === undefined || !isWithinWindow(caller, next.bytes)) continue;
+      if ((isBlocked && caller.bytes > 0) || !this.#fits(caller, next.bytes)) {
         // The room that becomes free is saved for this request, or smaller ones would always take it.
         isBlocked = true;
         continue;
@@ -145,4 +156,8 @@ export class FairQueue {
   #forgetIfIdle(caller: Caller): void {
     if (caller.bytes === 0 && caller.waiting.length === 0) this.#callers.delete(caller.name);
   }
+}
+
+function isWithinWindow(caller: Caller, bytes: number): boolean {
+  return caller.bytes === 0 || caller.bytes + bytes <= caller.windowBytes;
 }

@@ -37,7 +37,7 @@ describe('a storm of large writes', () => {
   it('waits with its bodies unread, while another caller and its own session renewals are served', async () => {
     const { counts, commit, put } = await start();
     const storm = Array.from({ length: 40 }, (_, key) => put(`kv/held/${key}`, LARGE, STORM));
-    await expect.poll(() => counts).toEqual({ held: 8, delayed: 32 });
+    await expect.poll(() => counts).toEqual({ held: 2, delayed: 38 });
     expect((await put('kv/other', LARGE)).status).toBe(200);
     expect((await put('session/renew/00000000-0000-0000-0000-000000000001', '', STORM)).status).toBe(404);
     commit();

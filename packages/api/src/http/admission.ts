@@ -8,6 +8,9 @@ import { announcedLength } from './request/body.ts';
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
+/** In the first second of a storm a server also accepts connections, compiles code and grows its heap, so writes take three times as long. */
+const WRITES: FairQueueLimits = { ...WRITE_ADMISSION, initialBytes: MIB };
+
 /** An answer holds its memory until the client has read it, or has been idle for so long that its connection is closed. */
 const LONG_ANSWERS: FairQueueLimits = { ...WRITE_ADMISSION, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
 
@@ -24,7 +27,7 @@ export class Admission {
   readonly #metrics: Metrics;
 
   constructor({ clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics }) {
-    this.#writes = new FairQueue(WRITE_ADMISSION, clock);
+    this.#writes = new FairQueue(WRITES, clock);
     this.#longAnswers = new FairQueue(LONG_ANSWERS, clock);
     this.#metrics = metrics;
   }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
@@ -60,6 +61,8 @@ async function measure(cluster: BenchCluster, storm: Storm, scope: Scope): Promi
   for (let key = 0; key < LARGE_KEYS && storm.path === LIST; key++) {
     await leader.put(`/v1/kv/large/${key}`, randomBytes(LARGE_BYTES / 2).toString('hex'), WRITE_TIMEOUT_MS);
   }
+  // The disk may still be busy with the gigabytes that the last round has deleted.
+  execFileSync('sync');
   const [termBefore, mibBefore] = [await termOf(leader), leader.rssMib()];
   const answered = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const plan: StormPlan = { ...storm, port: leader.port, answered };
