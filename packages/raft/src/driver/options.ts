@@ -17,6 +17,11 @@ export interface NodeOptions extends RaftOptions {
    * The size in bytes of applied entries after which a snapshot is taken regardless of the two minimums. `DEFAULT_NODE_LIMITS` has 256 MiB.
    */
   readonly snapshotBytes: number;
+  /**
+   * Lets `snapshotBytes` rise up to this size, to eight times that of the newest snapshot. A large state is otherwise written many times
+   * over for each byte of the log. Default: it does not rise.
+   */
+  readonly maxLogBytes?: number;
   /** The number of entries kept before a snapshot, for followers that are slightly behind. `DEFAULT_NODE_LIMITS` has 10,240. */
   readonly trailingEntries: number;
   /**

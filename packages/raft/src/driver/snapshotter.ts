@@ -26,6 +26,8 @@ interface Mark {
 const BYTES_PER_ENTRY = 1024;
 /** The number of entries that are removed from the disk between two writes. New entries wait while that happens. */
 const TRIM_ENTRIES = 1000;
+/** The log may grow to this multiple of the newest snapshot, so that snapshots take a ninth of what the disk writes. */
+const EXPANSION_FACTOR = 8;
 
 /** Decides when to write a snapshot and how much of the log to keep. */
 export class Snapshotter {
@@ -62,9 +64,10 @@ export class Snapshotter {
     for (const entry of entries) this.#bytes += entryBytes(entry);
     this.#marks.push({ index: last.index, bytes: this.#bytes });
     this.#offerEviction();
-    const { snapshotEntries, snapshotIntervalMs, snapshotBytes } = this.#options;
+    const { snapshotEntries, snapshotIntervalMs, snapshotBytes, maxLogBytes = 0 } = this.#options;
+    const dueBytes = Math.max(snapshotBytes, Math.min(EXPANSION_FACTOR * this.#latestBytes, maxLogBytes));
     const isOld = this.#deps.clock.monotonic() - this.#lastMs >= snapshotIntervalMs;
-    const isDue = (isOld && last.index - this.latest.index >= snapshotEntries) || this.#bytes - this.#bytesAtLast >= snapshotBytes;
+    const isDue = (isOld && last.index - this.latest.index >= snapshotEntries) || this.#bytes - this.#bytesAtLast >= dueBytes;
     // A failure is logged and counted in `#take`, and a later snapshot will try again.
     if (isDue && this.#running === undefined) this.#start(last.index).catch(() => undefined);
   }

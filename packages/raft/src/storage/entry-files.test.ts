@@ -90,8 +90,12 @@ describe('large entries', () => {
     await store.write({ hardState, entries: [entry(1)] });
     const file = join(folder, '1.entries');
     await using handle = await openFile(file);
-    const sync = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync').mockRejectedValueOnce(new Error('ENOSPC'));
-    onTestFinished(() => sync.mockRestore());
+    const write = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'writev');
+    write.mockImplementationOnce(async function (this: FileHandle, ...args) {
+      await this.writev(...args);
+      throw new Error('ENOSPC');
+    });
+    onTestFinished(() => write.mockRestore());
     await expect(store.write({ hardState, entries: [entry(2)] })).rejects.toThrow('ENOSPC');
     await store.close();
     expect((await stat(file)).size).toBeLessThan(LARGE + 8192);

@@ -1,9 +1,9 @@
-import { type FileHandle, open, readdir, rm } from 'node:fs/promises';
+import { constants, type FileHandle, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftError } from '../core/errors.ts';
 import type { LogDisk, StoredRecord } from './log-disk.ts';
 import { decodeReference, encodeReference, type Reference } from './log-record.ts';
-import { syncAndDropCache, syncFolder } from './system-files.ts';
+import { dropCache, syncFolder } from './system-files.ts';
 
 /** From this size on, a further sync costs less than LevelDB does. */
 const LARGE_BYTES = 128 * 1024;
@@ -12,6 +12,9 @@ const FILE_BYTES = 16 * 1024 * 1024;
 /** A batch begins at a multiple of this, so that a write torn by a power cut touches no block of an earlier one. */
 const BLOCK_BYTES = 4096;
 const SUFFIX = '.entries';
+const CREATE = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
+/** A separate sync would first wait for a turn of the busy event loop. On macOS this flag leaves the data in the drive's cache. */
+const SYNCED_WRITES = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
 type Place = Omit<Reference, 'length'>;
 
@@ -77,7 +80,7 @@ export function withEntryFiles(level: LogDisk, folder: string, mayWrite: () => b
   /** Returns the place of the first record. */
   async function append(records: readonly StoredRecord[]): Promise<Place> {
     if (current !== undefined && current.end >= FILE_BYTES) await closeCurrent();
-    current ??= { file: ++lastFile, handle: await open(pathOf(lastFile), 'wx', 0o600), end: 0 };
+    current ??= { file: ++lastFile, handle: await open(pathOf(lastFile), CREATE | SYNCED_WRITES, 0o600), end: 0 };
     const target = current;
     const { file, handle, end: offset } = target;
     try {
@@ -154,7 +157,8 @@ async function writeRecords(handle: FileHandle, records: readonly StoredRecord[]
   let written = (await handle.writev(parts, offset)).bytesWritten;
   // A write that ends early does not say why. That of the rest does.
   while (written < length) written += (await handle.writev([Buffer.concat(parts).subarray(written)], offset + written)).bytesWritten;
-  await syncAndDropCache(handle);
+  if (SYNCED_WRITES === 0) await handle.sync();
+  dropCache(handle);
   return offset + length;
 }
 

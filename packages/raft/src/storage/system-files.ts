@@ -39,7 +39,7 @@ export function systemFiles(folder: string): SnapshotFiles {
       return {
         copiesBytes: true,
         append: (bytes) => file.writeFile(bytes),
-        sync: () => syncAndDropCache(file),
+        sync: () => file.sync().then(() => dropCache(file)),
         close: () => file.close(),
       };
     },
@@ -51,9 +51,8 @@ export function systemFiles(folder: string): SnapshotFiles {
   };
 }
 
-/** Syncs a file that is seldom read. The next write so uses the same pages again, where new ones cost a sixth of the processor time of large writes. */
-export async function syncAndDropCache(file: FileHandle): Promise<void> {
-  await file.sync();
+/** Frees the synced pages of a file that is seldom read. The next write uses them again, where new ones cost a sixth of its processor time. */
+export function dropCache(file: FileHandle): void {
   dropPageCache()(file.fd);
 }
 

@@ -398,10 +398,11 @@ export class RaftConsensus implements Consensus {
     Object.assign(this.#nodeOptions, toNodeLimits(limits));
   }
 
-  /** Fits the entries that Raft keeps in memory to the memory of the process. The defaults hold from 2 GiB on. */
-  fitLogTo(memoryBytes: number): void {
+  /** Fits the log to the room on its disk, and to the memory of the process, into which a start reads it. The defaults hold from 2 GiB on. */
+  fitLogTo(memoryBytes: number, freeDiskBytes = 0): void {
     const snapshotBytes = Math.min(DEFAULT_NODE_LIMITS.snapshotBytes, memoryBytes / 8);
-    Object.assign(this.#nodeOptions, { snapshotBytes, trailingBytes: snapshotBytes / 4 });
+    const maxLogBytes = Math.min(4 * snapshotBytes, memoryBytes / 16, freeDiskBytes / 16);
+    Object.assign(this.#nodeOptions, { snapshotBytes, maxLogBytes, trailingBytes: snapshotBytes / 4 });
   }
 
   /** Takes a snapshot, so that Raft releases the entries before it. @throws when that cannot be written */

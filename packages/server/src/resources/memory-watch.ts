@@ -46,6 +46,8 @@ export class MemoryWatch {
   #aboveSinceMs: number | undefined;
   /** Undefined before the first check. */
   usage: MemoryUsage | undefined;
+  /** The limit of the whole process, also while that of the heap is nearer. */
+  processLimitBytes: number | undefined;
 
   constructor(gauge: MemoryGauge, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     this.#gauge = gauge;
@@ -93,6 +95,7 @@ export class MemoryWatch {
   /** Returns the reading with the highest level, and among those the one with the highest share. */
   #read(): MemoryUsage | undefined {
     const usages = this.#gauge.read().map((reading) => ({ ...reading, level: this.#levelOf(reading) }));
+    this.processLimitBytes = usages.find(({ kind }) => kind === 'process')?.limitBytes;
     return usages.sort((left, right) => RANKS[right.level] - RANKS[left.level] || shareOf(right) - shareOf(left))[0];
   }
 

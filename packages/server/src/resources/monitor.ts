@@ -114,7 +114,7 @@ export class ResourceMonitor implements ResourceGuard {
     metrics.setGauge('server.memory.full', usage.level === 'full' ? 1 : 0);
     // Without a disk, a snapshot would take more memory than it frees.
     if (measureDisk === undefined) return;
-    if (usage.kind === 'process') consensus().fitLogTo(usage.limitBytes);
+    consensus().fitLogTo(this.#memory?.processLimitBytes ?? Infinity, this.#freeDiskBytes);
     if (usage.level === 'full' && nowMs >= this.#nextCompactionMs) void this.#compact();
   }
 
