@@ -28,7 +28,8 @@ export function otherStep(choose: Chooser): Step {
     'stale&max_stale=x',
     'stale&max_stale=10s',
     'consistent=false',
-    'near=_agent',
+    // The agent's own node would move to the front at a random moment, when its first coordinate is stored.
+    'near=n2',
     'unknown=parameter',
     'a;b',
     '%zz',
