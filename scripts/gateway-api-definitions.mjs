@@ -10,11 +10,15 @@ import { parse, stringify } from 'yaml';
 const RELEASE = 'v1.5.1';
 // This release has TCPRoute only in its experimental channel.
 const CHANNELS = {
+  backendtlspolicies: 'standard',
   gatewayclasses: 'standard',
   gateways: 'standard',
+  grpcroutes: 'standard',
   httproutes: 'standard',
+  listenersets: 'standard',
   referencegrants: 'standard',
   tcproutes: 'experimental',
+  tlsroutes: 'standard',
 };
 const FOLDER = new URL('../deploy/helm/lictor/files/gateway-api/', import.meta.url);
 

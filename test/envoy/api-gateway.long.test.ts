@@ -1,13 +1,17 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { createServer as createSecureServer, type ServerOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { hostCertificate } from '../../packages/proxy/src/testing/host-certificate.ts';
+import { send } from '../../packages/proxy/src/testing/callee.ts';
+import { type HostCertificate, hostCertificate } from '../../packages/proxy/src/testing/host-certificate.ts';
 import { freePorts } from '../support/process.ts';
-import { appsBehind, ask } from '../traffic/support/apps.ts';
+import { appsBehind, ask, createEchoApp } from '../traffic/support/apps.ts';
 import { HTTP_EVERYWHERE, PROXIES, TestMesh } from '../traffic/support/mesh.ts';
-import { appAt, namesShown, secureAppAt, statusOf } from './support/edge.ts';
+import { appAt, handshake, namesShown, secureAppAt, statusOf } from './support/edge.ts';
 
 const BOUND = ['Accepted=True Accepted', 'Bound=True Bound'];
 const CLOSED = /socket hang up|ECONNRESET|EPIPE/;
@@ -15,6 +19,14 @@ const CLOSED = /socket hang up|ECONNRESET|EPIPE/;
 const to = (...names: readonly string[]) => ({ Services: names.map((Name) => ({ Name })) });
 const path = (Value: string, Match = 'prefix') => ({ Matches: [{ Path: { Match, Value } }] });
 const tls = (Kind: string, ...names: readonly string[]) => ({ Certificates: names.map((Name) => ({ Kind, Name })) });
+const keysOf = ({ pair }: HostCertificate) => ({ cert: pair.Certificate, key: pair.PrivateKey });
+
+/** An application with TLS of its own, which gives the server name of the connection as its name. */
+function secureApp(certificate: HostCertificate, options: ServerOptions = {}) {
+  return createSecureServer({ ...keysOf(certificate), ...options }, ({ socket }, response) => {
+    response.end(JSON.stringify({ app: (socket as TLSSocket).servername }));
+  });
+}
 
 describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
   let mesh: TestMesh;
@@ -27,7 +39,7 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
   });
 
   /** Gives the gateway these listeners, each on a new port and named by its key. */
-  async function listen<Name extends string>(listeners: Record<Name, object>): Promise<Record<Name, number>> {
+  async function listen<Name extends string>(listeners: Record<Name, object>, more: object = {}): Promise<Record<Name, number>> {
     const ports = await freePorts(Object.keys(listeners).length);
     const Listeners = Object.entries<object>(listeners).map(([Name, fields], at) => ({
       Name,
@@ -35,7 +47,7 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
       Protocol: 'http',
       ...fields,
     }));
-    await mesh.write({ Kind: 'api-gateway', Name: 'edge', Listeners });
+    await mesh.write({ Kind: 'api-gateway', Name: 'edge', Listeners, ...more });
     await expect
       .poll(() => statusOf(mesh, 'api-gateway', 'edge'))
       .toEqual(expect.arrayContaining([BOUND[0], 'Conflicted=False NoConflict']));
@@ -180,6 +192,115 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
       'allow-headers': 'x-a, x-b',
       'max-age': '60',
     });
+  });
+
+  it('calls a server outside the mesh, and speaks HTTP to a service with the protocol tcp', async () => {
+    const outside = { Services: [{ Name: 'shop', Address: `127.0.0.1:${await mesh.listen(createEchoApp('outside'))}` }] };
+    const { main, raw } = await listen({ main: {}, raw: { Protocol: 'tcp' } });
+    await route('main', {
+      Rules: [{ ...path('/out'), ...outside }, { ...path('/db'), Services: [{ Name: 'db', Protocol: 'http' }] }, to('shop')],
+    });
+    await route('raw', outside);
+    await expect
+      .poll(() => Promise.all(['/out', '/db', '/'].map((target) => appAt(main, 'any', target))))
+      .toEqual(['outside', 'db', 'shop']);
+    await expect.poll(() => appAt(raw, 'any')).toBe('outside');
+  });
+
+  it('verifies the certificates of backends, and shows them its own', async () => {
+    const [server, client, other] = [
+      await hostCertificate('bank.test'),
+      await hostCertificate('edge.test'),
+      await hostCertificate('bank.test'),
+    ];
+    const app = await mesh.listen(secureApp(server, { requestCert: true, ca: client.ca }));
+    await mesh.write(
+      { Kind: 'inline-certificate', Name: 'client', ...client.pair },
+      { Kind: 'service-defaults', Name: 'bank', Protocol: 'tcp' },
+    );
+    await mesh.service('bank', { app });
+    const backend = (settings: object, Address = `127.0.0.1:${app}`) => ({
+      Name: 'bank',
+      Address,
+      BackendTLS: { ServerName: 'bank.test', CA: server.ca, ...settings },
+    });
+    const cases = [
+      [backend({}), 'bank.test'],
+      [backend({ ServerName: 'alias.test', SubjectAltNames: ['spiffe://other/x', 'bank.test'] }), 'alias.test'],
+      [backend({}, ''), kind === 'Envoy' ? 503 : 'bank.test'],
+      [backend({ CA: other.ca }, ''), 503],
+      ...[{ ServerName: 'alias.test' }, { SubjectAltNames: ['spiffe://bank.test'] }, { CA: other.ca }, { CA: '' }].map(
+        (each) => [backend(each), 503] as const,
+      ),
+    ] as const;
+    const { main, raw } = await listen({ main: {}, raw: { Protocol: 'tcp' } }, { BackendCertificate: 'client' });
+    await route('main', { Rules: cases.map(([service], at) => ({ ...path(`/${at}`), Services: [{ ...service, Protocol: 'http' }] })) });
+    await route('raw', { Services: [backend({}, kind === 'Envoy' ? undefined : '')] });
+    await expect.poll(() => Promise.all(cases.map((_, at) => appAt(main, 'any', `/${at}`)))).toEqual(cases.map(([, answer]) => answer));
+    await expect.poll(() => appAt(raw, 'any')).toBe('bank.test');
+    await listen({ main: { Port: main } });
+    await expect.poll(() => appAt(main, 'any', '/0')).toBe(503);
+  });
+
+  it('sends copies of requests to mirrors, whose failures no client sees', async () => {
+    const copies: string[] = [];
+    const mirror = async (Name: string, Percent?: number) => {
+      const app = createServer(
+        (request, response) => void text(request).then((body) => response.writeHead(500).end(String(copies.push(`${Name} ${body}`)))),
+      );
+      return { Name, Percent, Address: `127.0.0.1:${await mesh.listen(app)}` };
+    };
+    const Mirrors = [await mirror('never', 0), await mirror('one'), await mirror('two', 100), { Name: 'admin' }];
+    const main = await serve({ Filters: { Mirrors }, ...to('shop') });
+    expect(await ask(main, '/', { method: 'POST', body: 'order' })).toMatchObject({ app: 'shop', body: 'order' });
+    await expect.poll(() => copies.toSorted()).toEqual(['one order', 'two order']);
+  });
+
+  it('chooses among the listeners of a port by the server name, and keeps the connections of the others at a change', async () => {
+    const [site, bank] = [await hostCertificate('*.site.test'), await hostCertificate('bank.site.test')];
+    const [[Port = 0], TLS] = [await freePorts(1), tls('inline-certificate', 'site')];
+    await mesh.write({ Kind: 'inline-certificate', Name: 'site', ...site.pair });
+    const named = (label: string, fields: object) => ({ Port, ServerName: `${label}.site.test`, Protocol: 'tcp', ...fields });
+    const web = { Protocol: 'http', TLS };
+    const listeners = {
+      all: named('*', web),
+      blog: named('blog', web),
+      db: named('db', { TLS }),
+      bank: named('bank', {}),
+      idle: named('idle', {}),
+    };
+    await listen(listeners);
+    await route('all', { Rules: [to('shop')] });
+    await route('all', { Rules: [to('wiki')], Hostnames: ['blog.site.test'] });
+    await route('blog', { Rules: [to('blog')] });
+    await route('db', to('db'));
+    await route('bank', { Services: [{ Name: 'bank', Address: `127.0.0.1:${await mesh.listen(secureApp(bank))}` }] });
+    const call = (name: string, host = name) => secureAppAt(Port, `${name}.site.test`, site.ca, `${host}.site.test`);
+    await expect.poll(() => secureAppAt(Port, 'bank.site.test', bank.ca)).toBe('bank.site.test');
+    await expect
+      .poll(() => Promise.all([call('a', 'b'), call('blog'), call('db'), call('a', 'blog'), call('blog', 'a')]))
+      .toEqual(['shop', 'blog', 'db', 421, 421]);
+    for (const name of ['idle.site.test', 'other.test', undefined])
+      await expect(namesShown(Port, name)).rejects.toMatchObject({ code: 'ECONNRESET' });
+
+    const open = await handshake(Port, { servername: 'blog.site.test', ca: site.ca });
+    await listen({ ...listeners, idle: named('idle', web) });
+    await expect.poll(() => call('idle')).toBe(404);
+    expect(await send(open, '/', { headers: { host: 'blog.site.test' } })).toMatchObject({ status: 200 });
+  });
+
+  it('admits only clients with a certificate of its ClientCA', async () => {
+    const [site, first, second] = [await hostCertificate('site.test'), await hostCertificate('first'), await hostCertificate('second')];
+    await mesh.write({ Kind: 'inline-certificate', Name: 'site', ...site.pair });
+    const trusting = ({ ca: ClientCA }: HostCertificate) => ({ TLS: { ...tls('inline-certificate', 'site'), ClientCA } });
+    const { main } = await listen({ main: trusting(first) });
+    await route('main', { Rules: [to('shop')] });
+    const callAs = async (client?: HostCertificate) =>
+      (await send(await handshake(main, { servername: 'site.test', ca: site.ca, ...(client && keysOf(client)) }), '/')).status;
+    const answers = () => Promise.all([first, second, undefined].map((client) => callAs(client).catch(() => 'refused')));
+    await expect.poll(answers).toEqual([200, 'refused', 'refused']);
+    await listen({ main: { Port: main, ...trusting(second) } });
+    await expect.poll(answers).toEqual(['refused', 200, 'refused']);
   });
 
   it('case-api-gateway-http-splitter-targets: reaches all services behind nested splitters', async () => {

@@ -142,10 +142,14 @@ describe.runIf(hasKubernetes())('gateways', () => {
     await tool('helm', ['install', 'lictor', CHART, '--namespace=lictor', '--no-hooks']);
     const manifest = await tool('helm', ['upgrade', 'lictor', CHART, '--namespace=lictor', '--dry-run=server']);
     expect(manifest.match(/(?<=^  name: )\w+(?=\.gateway\.networking)/gm)).toEqual([
+      'backendtlspolicies',
       'gatewayclasses',
       'gateways',
+      'grpcroutes',
       'httproutes',
+      'listenersets',
       'tcproutes',
+      'tlsroutes',
     ]);
     await tool('kubectl', ['delete', 'mutatingwebhookconfiguration,validatingwebhookconfiguration', 'lictor-controller']);
     const { metadata } = (await rig.kube.get(DEFINITIONS, foreign.metadata))!;

@@ -106,6 +106,8 @@ describe('certificates (Node CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, CVE
       allowed: {
         'packages/pki/src/tls/server-identity.ts': 'the check for a name or an IP address, as Go makes it; rejectUnauthorized stays true',
         'packages/traffic/src/outbound/dial-peer.ts': 'replaced by the SPIFFE check, which alone verifies chains of peered clusters',
+        'packages/traffic/src/outbound/backend-transport.ts':
+          "replaced by the check for a route's SubjectAltNames; rejectUnauthorized stays true",
         'packages/server/src/peering/grpc.ts': "replaced by the SPIFFE ID of the peer's servers; rejectUnauthorized stays true",
         'packages/proxy/src/gateway/sni/external-service.ts': 'a link without SNI has no name to check, as with Envoy',
         'packages/server/src/tls/outgoing.ts': 'replaced by the check for server.<dc>.<domain>; rejectUnauthorized stays true',
@@ -130,7 +132,6 @@ describe('outgoing TLS has one description of trust', () => {
     'packages/base/src/telemetry/otlp-client.ts': 'its callers pass the options',
     'packages/kubernetes/src/api/client.ts': "the official client passes the CA of the pod's account, or of a kubeconfig",
     'packages/sdk/src/transport.ts': 'tls.ts beside it passes the options',
-    'packages/proxy/src/inbound/dial-application.ts': 'a terminating gateway passes the options',
     'packages/client-agent/src/checks/probes/docker.ts': 'plain HTTP only',
     'packages/client-agent/src/checks/probes/h2ping.ts': 'dial.ts beside it makes the connection',
     'packages/server/src/tls/outgoing.ts': "the agents' own mTLS, which has the same anchors but never the CAs of the machine",

@@ -238,4 +238,6 @@ export {
 export { INTERCEPT_TAGS } from './service/transparent.ts';
 export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';
-export { findOwnFilter } from './config-entry/kinds/http-route.ts';
+export { findCaProblem } from './config-entry/kinds/certificates.ts';
+export type { RouteBackend } from './config-entry/kinds/route-backend.ts';
+export { findOwnField } from './edge/own-fields.ts';

@@ -38,6 +38,8 @@ export {
   DEFAULT_NAMESPACE,
   deregisterRequest,
   EDGE_KINDS,
+  type BackendSettings,
+  type BackendTls,
   type EdgeBackend,
   type EdgeCertificate,
   type EdgeCertificateSource,

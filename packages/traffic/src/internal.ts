@@ -13,7 +13,9 @@ export { authenticate, type AuthenticatedPeer, qualifiedNameOf, reauthenticate }
 export { type Credentials, CredentialStore } from './identity/credentials.ts';
 export { parseTlsSettings } from './identity/mesh-tls.ts';
 export { forwardClientCert, GuardedExchange, InboundRules, InboundSettings, stripInternalHeaders } from './inbound/index.ts';
+export { MISDIRECTED } from './edge/handler.ts';
 export type { ClusterName } from './outbound/cluster.ts';
+export { dialApplication, type DialDone, formatAddress } from './outbound/dial-application.ts';
 export { type CancelDial, type Dialed, type Dialer, unavailable } from './outbound/dial-cluster.ts';
 export { DirectTarget, upstreamOf } from './outbound/direct-target.ts';
 export type { Host } from './outbound/host.ts';

@@ -44,7 +44,7 @@ export function buildResources(snapshot: ProxySnapshot, environment: BuildEnviro
 
 /** `buildResources` with a step for each upstream, target or rule. */
 export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Steps<Resources> {
-  const set = new ResourceSet(snapshot, environment.discoversFilters);
+  const set = new ResourceSet(snapshot, environment.discoversFilters, environment.publicRoots);
   const parts = PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
   for (const add of parts) yield* add(set) ?? [];

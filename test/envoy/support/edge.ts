@@ -31,7 +31,7 @@ export async function statusOf(mesh: TestMesh, kind: string, name: string): Prom
   return (Conditions ?? []).map(({ Type, Status, Reason }) => `${Type}=${Status} ${Reason}`);
 }
 
-async function handshake(port: number, options: ConnectionOptions): Promise<TLSSocket> {
+export async function handshake(port: number, options: ConnectionOptions): Promise<TLSSocket> {
   const socket = connect({ host: '127.0.0.1', port, ...options });
   await once(socket, 'secureConnect');
   return socket;

@@ -8,8 +8,8 @@ const VERSION = 'v1.6.3';
 const FAST = "-gcflags='all=-N -l -dwarf=false' -ldflags='-s -w'";
 
 /**
- * Builds the program `suite` in a folder. Returns the folder of the API's definitions, and an archive with the echo server under the names
- * of the images that the suite's manifests ask for.
+ * Builds the program `suite` in a folder. Returns the folder of the API's experimental definitions, which alone have `retry`, and an archive
+ * with the echo server under the names of the images that the suite's manifests ask for.
  */
 export async function buildSuite(folder: string): Promise<{ readonly definitions: string; readonly image: string }> {
   const script = `export CGO_ENABLED=0
@@ -24,5 +24,5 @@ export async function buildSuite(folder: string): Promise<{ readonly definitions
     docker rmi $names >&2
     source_of ${API}`;
   const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd: folder });
-  return { definitions: join(stdout.trim(), 'config/crd/standard'), image: join(folder, 'image.tar') };
+  return { definitions: join(stdout.trim(), 'config/crd/experimental'), image: join(folder, 'image.tar') };
 }

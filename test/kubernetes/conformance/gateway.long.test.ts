@@ -19,7 +19,7 @@ describe.runIf(canRunNodes() && missingPrograms('go').length === 0)('the conform
     const { definitions, image } = await buildSuite(folder);
     await cluster.start(2);
     await cluster.loadImage(image);
-    await cluster.sh(`kubectl apply --server-side -f ${definitions}
+    await cluster.sh(`kubectl apply --server-side $(ls ${definitions}/gateway.networking.k8s.io_* | grep -v _vap_ | sed 's/^/-f /')
       helm install lictor deploy/helm/lictor -n lictor --create-namespace -f ${HERE}/values.yaml --wait --timeout 10m
       kubectl apply -f ${HERE}/cluster.yaml
       kubectl wait gatewayclass/consul --for=create --timeout 5m
@@ -30,18 +30,16 @@ describe.runIf(canRunNodes() && missingPrograms('go').length === 0)('the conform
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('passes the core of GATEWAY-HTTP, and the tests of all features that the class lists', { timeout: LONG_MS }, async () => {
+  it('passes the cores of three profiles, and the tests of all features that the class lists', { timeout: LONG_MS }, async () => {
     const { code, stdout } = await cluster.attempt(`cd ${folder}
       ./suite -test.run '^TestConformance$' -test.parallel 16 --conformance-options-file ${HERE}/options.yaml --report-output report.yaml 2>&1`);
     expect(code, stdout.slice(-20_000)).toBe(0);
-    expect(parse(readFileSync(join(folder, 'report.yaml'), 'utf8'))).toMatchObject({
-      profiles: [
-        {
-          name: 'GATEWAY-HTTP',
-          core: { statistics: { Passed: 36, Failed: 0, Skipped: 0 } },
-          extended: { statistics: { Passed: 28, Failed: 0, Skipped: 0 } },
-        },
-      ],
+    const passed = (Passed: number) => expect.objectContaining({ statistics: { Passed, Failed: 0, Skipped: 0 } });
+    const { profiles } = parse(readFileSync(join(folder, 'report.yaml'), 'utf8')) as { profiles: { name: string }[] };
+    expect(Object.fromEntries(profiles.map((profile) => [profile.name, profile]))).toMatchObject({
+      'GATEWAY-HTTP': { core: passed(36), extended: passed(57) },
+      'GATEWAY-GRPC': { core: passed(15), extended: passed(10) },
+      'GATEWAY-TLS': { core: passed(20), extended: passed(14) },
     });
   });
 });

@@ -4,5 +4,5 @@ namespaceLabels: { consul.hashicorp.com/connect-inject: "true" }
 cleanupBaseResources: false
 disableParallelTests: true
 implementation: { organization: lictor, project: lictor, url: "https://example.org/lictor", version: dev, contact: [nobody] }
-conformanceProfiles: [GATEWAY-HTTP]
+conformanceProfiles: [GATEWAY-HTTP, GATEWAY-GRPC, GATEWAY-TLS]
 timeoutConfig: { defaultPollInterval: 300ms }

@@ -42,8 +42,12 @@ gateway:
         - gateway.networking.k8s.io
       resources:
         - gateways
+        - listenersets
         - httproutes
+        - grpcroutes
+        - tlsroutes
         - tcproutes
+        - backendtlspolicies
         - referencegrants
       verbs:
         - list
@@ -53,8 +57,12 @@ gateway:
       resources:
         - gatewayclasses/status
         - gateways/status
+        - listenersets/status
         - httproutes/status
+        - grpcroutes/status
+        - tlsroutes/status
         - tcproutes/status
+        - backendtlspolicies/status
       verbs:
         - patch
     - apiGroups:
@@ -85,6 +93,7 @@ gateway:
     - apiGroups:
         - ""
       resources:
+        - configmaps
         - namespaces
         - pods
         - secrets

@@ -40,7 +40,7 @@ function readEdgeGateway(kind: EdgeKind, { Service, Proxy }: NodeService, reads:
   if (kind === 'ingress-gateway' && answer.isFiltered === true) noteWithheldServices(kind, Service, served, reads);
   const leaf = readyOrThrow(read('ConnectCA.Leaf', { service: Service, dnsNames: DnsNames }, options));
   const local = { Datacenter: '', IsQuery: false, gatewayMode: Proxy.MeshGateway.Mode };
-  const upstreams = Upstreams.map(({ Service: Name, Config }) => ({ ...local, Name, Config }));
+  const upstreams = Upstreams.map(({ Service: Name, ...settings }) => ({ ...local, Name, ...settings }));
   return mapReady(leaf, (Leaf) => ({ snapshot: { ...EMPTY, Edge: { Listeners, Problems, Leaf } }, upstreams }));
 }
 

@@ -1,8 +1,8 @@
-import type { Steps } from '@lictor/base';
+import { parseHostPortOr, type Steps } from '@lictor/base';
 import { compileChain } from '@lictor/mesh';
 import { CLIENT_CERT_HEADER, translateCheckedInstances, wantsGateway } from '@lictor/mesh/internal';
 import type { ChainOverrides, ChainTarget, DiscoveryChain, ImportedService, PreparedQueryResult } from '@lictor/protocol';
-import { type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type BackendSettings, type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS, pinEndpoint } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';
@@ -16,6 +16,7 @@ export interface WantedUpstream extends UpstreamName {
   readonly gatewayMode: string;
   /** The service is exported to peers. Peering is not transitive, so its targets in other peers get no endpoints. */
   readonly isExported?: boolean;
+  readonly Backend?: BackendSettings;
 }
 
 interface UpstreamReads extends SnapshotReads {
@@ -30,7 +31,7 @@ export function* readUpstreams(wanted: readonly WantedUpstream[], reads: Upstrea
   const mirrors: WantedUpstream[] = [];
   for (const upstream of wanted) {
     yield;
-    const result = readUpstream(upstream, reads);
+    const result = upstream.Backend === undefined ? readUpstream(upstream, reads) : readBackend(upstream, upstream.Backend, reads);
     const Name = upstream.Config['mirror_service'] ?? valueOr(result, undefined)?.Chain.ServiceMeta?.['lictor-mirror-service'];
     const mirror = typeof Name === 'string' && Name !== '' ? { ...upstream, Name, IsQuery: false, Config: {} } : undefined;
     if (mirror !== undefined) mirrors.push(mirror);
@@ -41,6 +42,17 @@ export function* readUpstreams(wanted: readonly WantedUpstream[], reads: Upstrea
   }
   for (const mirror of mirrors) if (!upstreams.has(upstreamId(mirror))) upstreams.set(upstreamId(mirror), readUpstream(mirror, reads));
   return upstreams;
+}
+
+function readBackend(wanted: WantedUpstream, Backend: BackendSettings, reads: UpstreamReads): ReadResult<UpstreamSnapshot> {
+  const { Service, Address } = Backend;
+  const upstream = { ...wanted, Name: Service };
+  if (Address === '') return mapReady(readUpstream(upstream, reads), (snapshot) => ({ ...snapshot, Backend }));
+  const Chain = plainChain({ ...upstream, gatewayMode: '' }, reads);
+  const { host: Host, port: Port } = parseHostPortOr(Address, 0);
+  const endpoint = { ID: Address, Host, Port, Service, Datacenter: Chain.Datacenter, Weight: 1 };
+  const Endpoints = Object.fromEntries(Object.keys(Chain.Targets).map((id) => [id, [endpoint]]));
+  return ready({ Config: upstream.Config, Mirror: '', Error: '', Chain, Endpoints, Backend });
 }
 
 function readUpstream(upstream: WantedUpstream, reads: UpstreamReads): ReadResult<UpstreamSnapshot> {

@@ -1,5 +1,6 @@
 import type {
   CoreV1Event,
+  V1ConfigMap,
   V1Deployment,
   V1EndpointSlice,
   V1Lease,
@@ -70,6 +71,7 @@ export type ServiceAccount = Stored<V1ServiceAccount>;
 export type Namespace = Stored<V1Namespace>;
 export type KubeNode = Stored<V1Node>;
 export type KubeSecret = Stored<V1Secret>;
+export type ConfigMap = Stored<V1ConfigMap>;
 export type KubeEvent = Stored<CoreV1Event>;
 export type Deployment = Stored<V1Deployment>;
 export type EndpointSlice = Stored<V1EndpointSlice>;
@@ -83,6 +85,7 @@ export const SERVICE_ACCOUNTS = resourceType<ServiceAccount>('v1', 'ServiceAccou
 export const NAMESPACES = resourceType<Namespace>('v1', 'Namespace');
 export const NODES = resourceType<KubeNode>('v1', 'Node');
 export const SECRETS = resourceType<KubeSecret>('v1', 'Secret');
+export const CONFIG_MAPS = resourceType<ConfigMap>('v1', 'ConfigMap');
 export const LIMIT_RANGES = resourceType<LimitRange>('v1', 'LimitRange');
 export const RESOURCE_QUOTAS = resourceType<ResourceQuota>('v1', 'ResourceQuota');
 export const EVENTS = resourceType<KubeEvent>('v1', 'Event');

@@ -1,39 +1,37 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
 import { type HttpRouteRule, READABLE_BY_GATEWAY } from '@lictor/mesh/internal';
+import { UNRESOLVED } from './backends.ts';
+import { isProblem } from './conditions.ts';
 import { type GatewayEntry, entryHead, entryNameOf, NO_BACKEND, type WantedEntry } from './entries.ts';
 import type { CheckedGateway } from './gateways.ts';
-import { authorityRegexOf, covers, EVERY_HOST, intersect, isWildcard, narrowerThan } from './hostnames.ts';
+import { authorityRegexOf, EVERY_HOST, isWildcard, narrowerThan } from './hostnames.ts';
 import { noFilters } from './http-filters.ts';
 import { type EntryMatch, NEVER, rankAmong } from './http-matches.ts';
+import { actionOf } from './http-routes.ts';
 import { tlsParametersOf } from './listener-tls.ts';
-import { type CheckedListener, isHttp } from './listeners.ts';
+import { sharesTls } from './listeners.ts';
 import { namespaceOf } from './objects.ts';
 import type { CheckedRoute, RoutesByListener } from './routes.ts';
+import { type Section, sectionIdOf, sectionsOf, servesHttp } from './sections.ts';
 import type { View } from './view.ts';
 
-type CheckedHttpRoute = CheckedRoute & { readonly kind: 'HTTPRoute' };
-
-/** The listeners of a Gateway that share a port. An api-gateway has one listener for them, because it allows a port only one hostname. */
-interface Port {
-  readonly gateway: CheckedGateway;
-  readonly number: number;
-  /** A listener that is closed keeps its hostname, so that its requests reach no other. */
-  readonly hostnames: readonly string[];
-  readonly open: readonly [CheckedListener, ...CheckedListener[]];
-}
-
 /** The gateway ignores a route without services, so one that only answers with errors gets this rule. */
-const IDLE_RULE: HttpRouteRule = { Matches: [NEVER], ...noFilters(), Services: [{ Name: NO_BACKEND.Name, Weight: 1, ...noFilters() }] };
+const IDLE_RULE: HttpRouteRule = { Matches: [NEVER], ...actionOf([{ ...UNRESOLVED, Weight: 1, ...noFilters() }]) };
 
 /** Returns the entries that make an api-gateway serve a Gateway. The first one is the api-gateway, and there are none without an open port. */
 export function* gatewayEntriesOf(view: View, gateway: CheckedGateway, routes: RoutesByListener): Steps<WantedEntry[]> {
-  const ports = gateway.refusal === undefined ? portsOf(gateway) : [];
-  if (ports.length === 0) return [];
-  const certificates = ports.flatMap(certificatesOf);
+  const sections = gateway.refusal === undefined ? sectionsOf(view, gateway, routes) : [];
+  if (sections.length === 0) return [];
+  const forBackends = isProblem(gateway.backendCertificate) ? undefined : gateway.backendCertificate;
+  const certificates = [...new Set(sections.flatMap(certificatesOf).concat(forBackends ?? []))];
   const meta = isReadableByOwnPods(view, gateway, certificates.length > 0) ? { [READABLE_BY_GATEWAY]: 'true' } : {};
-  const own = { ...entryHead('api-gateway', gateway.meshName, gateway.object, meta), Listeners: ports.map(entryListenerOf) };
+  const own = {
+    ...entryHead('api-gateway', gateway.meshName, gateway.object, meta),
+    Listeners: sections.map((section) => entryListenerOf(view, section)),
+    ...(forBackends && { BackendCertificate: forBackends.Name }),
+  };
   const entries: WantedEntry[] = [{ entry: own, needs: certificates }, ...certificates.map((entry) => ({ entry, needs: [] }))];
-  for (const port of ports) entries.push(...(isHttp(port.open[0].spec) ? yield* httpEntriesOf(port, routes) : tcpEntriesOf(port, routes)));
+  for (const section of sections) entries.push(...(servesHttp(section) ? yield* httpEntriesOf(section) : tcpEntriesOf(section)));
   return entries.some(({ needs }) => needs.includes(NO_BACKEND)) ? [...entries, { entry: NO_BACKEND, needs: [] }] : entries;
 }
 
@@ -43,48 +41,50 @@ function isReadableByOwnPods({ mesh, settings }: View, { meshName, object }: Che
   return compatibilityVersion !== '0.2' && (!hasKeys || sameName === 'share' || mesh.holderOf(meshName) === namespaceOf(object));
 }
 
-function portsOf(gateway: CheckedGateway): Port[] {
-  return [...Map.groupBy(gateway.listeners, ({ spec }) => spec.port)].flatMap(([number, listeners]): Port[] => {
-    const [first, ...others] = listeners.filter(({ closure }) => closure === undefined);
-    if (first === undefined) return [];
-    const hostnames = listeners.filter(({ spec }) => isHttp(spec)).map(({ hostname }) => hostname);
-    return [{ gateway, number, hostnames, open: [first, ...others] }];
-  });
-}
-
-function certificatesOf({ open }: Port): GatewayEntry[] {
+function certificatesOf({ open }: Section): GatewayEntry[] {
   return [...new Set(open.flatMap(({ certificates }) => certificates))];
 }
 
-function entryListenerOf(port: Port): object {
-  const { spec } = port.open[0];
-  const Certificates = certificatesOf(port).map(({ Kind, Name }) => ({ Kind, Name }));
-  const tls = Certificates.length > 0 && { TLS: { ...tlsParametersOf(spec), Certificates } };
-  return { Name: sectionOf(port), Port: port.number, Protocol: isHttp(spec) ? 'http' : 'tcp', ...tls };
+function entryListenerOf(view: View, section: Section): object {
+  const { port: Port, serverName: ServerName, open, routes } = section;
+  const own = { Name: listenerNameOf(section), Port, ...(ServerName !== EVERY_HOST && { ServerName }) };
+  const Certificates = certificatesOf(section).map(({ Kind, Name }) => ({ Kind, Name }));
+  if (open[0] === undefined || Certificates.length === 0) return { ...own, Protocol: servesHttp(section) ? 'http' : 'tcp' };
+  const { spec, clientCa: ClientCA } = open[0];
+  // The protocol http2 offers both versions in the handshake.
+  const version = sharesTls(view, spec) && !routes.keys().some(({ kind }) => kind === 'GRPCRoute') ? 'http' : 'http2';
+  return {
+    ...own,
+    Protocol: servesHttp(section) ? version : 'tcp',
+    TLS: { ...tlsParametersOf(spec), Certificates, ...(ClientCA && { ClientCA }) },
+  };
 }
 
-function sectionOf({ number }: Port): string {
-  return `port-${number}`;
+function listenerNameOf(section: Section): string {
+  return `port-${sectionIdOf(section)}`;
 }
 
-function parentsOf(port: Port): object[] {
-  return [{ Kind: 'api-gateway', Name: port.gateway.meshName, SectionName: sectionOf(port) }];
+function parentsOf(section: Section): object[] {
+  return [{ Kind: 'api-gateway', Name: section.gateway.meshName, SectionName: listenerNameOf(section) }];
 }
 
-function tcpEntriesOf(port: Port, routes: RoutesByListener): WantedEntry[] {
-  const [route] = routes.get(port.open[0]) ?? [];
-  if (route?.kind !== 'TCPRoute' || route.service === undefined) return [];
-  const head = entryHead('tcp-route', entryNameOf(port.gateway.meshName, port.number), route.object);
-  return [{ entry: { ...head, Parents: parentsOf(port), Services: [{ Name: route.service }] }, needs: [] }];
+function tcpEntriesOf(section: Section): WantedEntry[] {
+  const [route] = section.routes.keys();
+  if (route === undefined || 'rules' in route || route.service === undefined) return [];
+  const { Name, Address, BackendTLS } = route.service;
+  // A connection that the gateway does not decrypt has the client's own TLS.
+  const Services = [{ Name, ...(Address && { Address }), ...(BackendTLS && certificatesOf(section).length > 0 && { BackendTLS }) }];
+  const head = entryHead('tcp-route', entryNameOf(section.gateway.meshName, sectionIdOf(section)), route.object);
+  return [{ entry: { ...head, Parents: parentsOf(section), Services }, needs: [] }];
 }
 
 /**
  * An http-route cannot list a wildcard. So a route has one entry for its plain hostnames, and one for all other hosts, whose rules test the
  * host as a header. Either way a request meets only the rules of its most specific hostname.
  */
-function* httpEntriesOf(port: Port, routes: RoutesByListener): Steps<WantedEntry[]> {
-  const served = hostnamesByRoute(port, routes);
-  const contested = new Set([...port.hostnames, ...[...served.values()].flatMap((hostnames) => [...hostnames].filter(isWildcard))]);
+function* httpEntriesOf(section: Section): Steps<WantedEntry[]> {
+  const served = new Map([...section.routes].flatMap(([route, hostnames]) => ('rules' in route ? [[route, hostnames] as const] : [])));
+  const contested = new Set([...section.hostnames, ...[...served.values()].flatMap((hostnames) => [...hostnames].filter(isWildcard))]);
   const rank = rankAmong([...served.keys()].flatMap(({ rules }) => rules));
   return yield* flatMapInSteps(served, ([route, hostnames]) => {
     const rulesWith = (conditions: EntryMatch['Headers']): HttpRouteRule[] =>
@@ -94,21 +94,11 @@ function* httpEntriesOf(port: Port, routes: RoutesByListener): Steps<WantedEntry
       });
     const plain = [...hostnames].filter((hostname) => !isWildcard(hostname));
     const wildcardRules = [...hostnames].filter(isWildcard).flatMap((wildcard) => rulesWith(hostConditionsOf(wildcard, contested)));
-    return [...httpEntryOf(port, route, plain, plain.length > 0 ? rulesWith([]) : []), ...httpEntryOf(port, route, [], wildcardRules)];
+    return [
+      ...httpEntryOf(section, route, plain, plain.length > 0 ? rulesWith([]) : []),
+      ...httpEntryOf(section, route, [], wildcardRules),
+    ];
   });
-}
-
-/** A route serves no host through one listener that belongs to a more specific listener. */
-function hostnamesByRoute(port: Port, routes: RoutesByListener): Map<CheckedHttpRoute, Set<string>> {
-  const served = new Map<CheckedHttpRoute, Set<string>>();
-  for (const listener of port.open) {
-    const foreign = narrowerThan(listener.hostname, port.hostnames);
-    for (const route of routes.get(listener) ?? []) {
-      const own = intersect(listener.hostname, route.object.spec.hostnames).filter((host) => !foreign.some((each) => covers(each, host)));
-      if (route.kind === 'HTTPRoute') served.set(route, new Set([...(served.get(route) ?? []), ...own]));
-    }
-  }
-  return served;
 }
 
 /** Returns the conditions that a host matches a wildcard, and none of the more specific `hostnames`. */
@@ -123,18 +113,44 @@ function hostConditionsOf(wildcard: string, hostnames: ReadonlySet<string>): Ent
   return wildcard === EVERY_HOST ? exclusions : [conditionOf(wildcard, false), ...exclusions];
 }
 
-function httpEntryOf(port: Port, { object }: CheckedRoute, Hostnames: readonly string[], rules: readonly HttpRouteRule[]): WantedEntry[] {
+function httpEntryOf(
+  section: Section,
+  { kind, object }: CheckedRoute,
+  Hostnames: readonly string[],
+  rules: readonly HttpRouteRule[],
+): WantedEntry[] {
   if (rules.length === 0) return [];
   const Rules = rules.some(({ Services, Filters }) => Services.length > 0 || Filters.Redirect) ? rules : [...rules, IDLE_RULE];
   // Among equal matches the gateway takes the entry whose name is first, and the specification the oldest route.
   const created = (object.metadata.creationTimestamp ?? '').replaceAll(/\D/g, '');
   const hosts = Hostnames.length > 0 ? 'hosts' : 'any';
-  const name = entryNameOf(port.gateway.meshName, port.number, hosts, created, namespaceOf(object), object.metadata.name);
+  const name = entryNameOf(
+    section.gateway.meshName,
+    sectionIdOf(section),
+    hosts,
+    created,
+    namespaceOf(object),
+    object.metadata.name,
+    ...(kind === 'GRPCRoute' ? ['grpc'] : []),
+  );
   const isIncomplete = Rules.some(({ Services }) => Services.some(({ Name }) => Name === NO_BACKEND.Name));
   return [
     {
-      entry: { ...entryHead('http-route', name, object), Parents: parentsOf(port), Hostnames, Rules },
+      entry: { ...entryHead('http-route', name, object), Parents: parentsOf(section), Hostnames, Rules: Rules.map(withoutEmptyFields) },
       needs: isIncomplete ? [NO_BACKEND] : [],
     },
   ];
+}
+
+/** During an upgrade, the servers of 0.2 would refuse these fields even when they are empty. */
+function withoutEmptyFields({ Filters: { Mirrors, ...filters }, Services, ...rule }: HttpRouteRule): object {
+  return {
+    ...rule,
+    Filters: { ...filters, ...(Mirrors.length > 0 && { Mirrors }) },
+    Services: Services.map(({ Address, Protocol, ...service }) => ({
+      ...service,
+      ...(Address && { Address }),
+      ...(Protocol && { Protocol }),
+    })),
+  };
 }

@@ -6,8 +6,11 @@ import { byAge } from '../pods/objects.ts';
 import { classOf, isOwnClass, parametersOf } from './classes.ts';
 import { isProblem, Problem, unsupported } from './conditions.ts';
 import type { ClassParameters } from './consul-objects.ts';
-import { type CheckedListener, checkListener } from './listeners.ts';
-import { type Gateway, namespaceOf } from './objects.ts';
+import type { GatewayEntry } from './entries.ts';
+import { resolveCertificate } from './listener-tls.ts';
+import { type CheckedListener, checkListener, type ListenerPlace } from './listeners.ts';
+import { type Gateway, GATEWAY_GROUP, type ListenerSet, namespaceOf } from './objects.ts';
+import { allowsNamespace, targetOf } from './references.ts';
 import type { View } from './view.ts';
 import { reservedPortsOf } from './workload.ts';
 
@@ -20,13 +23,25 @@ export interface CheckedGateway {
   /** With a problem in its class, a Gateway follows its routes, and its pods stay as they are. */
   readonly parameters: ClassParameters | Problem;
   readonly listeners: readonly CheckedListener[];
+  /** The ListenerSets that name it, the oldest first. */
+  readonly sets: readonly CheckedListenerSet[];
+  /** The certificate that it shows to backends with a BackendTLSPolicy. */
+  readonly backendCertificate: GatewayEntry | Problem | undefined;
   /** Why the Gateway serves nothing, whatever its listeners are. */
+  readonly refusal: Problem | undefined;
+}
+
+export interface CheckedListenerSet {
+  readonly object: ListenerSet;
+  /** There are none when the Gateway does not allow the set. */
+  readonly listeners: readonly CheckedListener[];
   readonly refusal: Problem | undefined;
 }
 
 /** Checks the Gateways of Lictor's classes. Of those that have one name in the mesh, only the oldest is accepted. */
 export function* checkGateways(view: View): Steps<CheckedGateway[]> {
   const owners = new Map<string, Gateway>();
+  const setsByGateway = Map.groupBy(view.objects.ListenerSet.list().toSorted(byAge), parentKeyOf);
   const checked = yield* mapInSteps(view.objects.Gateway.list().toSorted(byAge), (object) => {
     const gatewayClass = classOf(view, object);
     if (gatewayClass === undefined || !isOwnClass(gatewayClass) || object.metadata.deletionTimestamp !== undefined) return [];
@@ -35,10 +50,50 @@ export function* checkGateways(view: View): Steps<CheckedGateway[]> {
     if (nameProblem === undefined) owners.set(meshName, object);
     const parameters = parametersOf(view, gatewayClass);
     const reservedPorts = reservedPortsOf(view.settings, isProblem(parameters) ? {} : parameters);
-    const listeners = object.spec.listeners.map((listener) => checkListener(view, object, listener, reservedPorts));
-    return [{ object, meshName, parameters, listeners, refusal: nameProblem ?? findUnsupported(object) }];
+    // The specification lets none of a Gateway's own listeners win a conflict with another.
+    const place = { gateway: object, rivals: object.spec.listeners, reservedPorts };
+    const listeners = object.spec.listeners.map((listener) => checkListener(view, listener, place));
+    const sets = checkSets(view, setsByGateway.get(keyOf(object.metadata)) ?? [], place);
+    const backendCertificate = resolveBackendCertificate(view, object);
+    return [{ object, meshName, parameters, listeners, sets, backendCertificate, refusal: nameProblem ?? findUnsupported(object) }];
   });
   return checked.flat();
+}
+
+/** Returns the listeners of a Gateway, and those of its ListenerSets that have lost no conflict. */
+export function allListenersOf({ listeners, sets }: CheckedGateway): CheckedListener[] {
+  return [...listeners, ...sets.flatMap((set) => set.listeners).filter(({ conflict }) => conflict === undefined)];
+}
+
+function parentKeyOf(set: ListenerSet): string {
+  const parent = targetOf(set.spec.parentRef, { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(set) });
+  return parent.group === GATEWAY_GROUP && parent.kind === 'Gateway' ? keyOf(parent) : '';
+}
+
+/** A listener of a set loses a conflict with one of the Gateway or of an older set, which goes on serving. */
+function checkSets(view: View, sets: readonly ListenerSet[], place: ListenerPlace): CheckedListenerSet[] {
+  const { gateway } = place;
+  const rivals = [...place.rivals];
+  return sets.map((set) => {
+    if (!allowsNamespace(view, gateway.spec.allowedListeners?.namespaces ?? {}, namespaceOf(gateway), namespaceOf(set))) {
+      const explanation = `the Gateway's spec.allowedListeners does not include the namespace ${namespaceOf(set)}`;
+      return { object: set, listeners: [], refusal: new Problem('NotAllowed', 'spec.parentRef', explanation) };
+    }
+    const listeners = set.spec.listeners.map((spec) => {
+      const listener = checkListener(view, spec, { ...place, set, rivals });
+      if (listener.conflict === undefined) rivals.push(spec);
+      return listener;
+    });
+    const invalid = listeners.every(({ closure }) => closure) ? listeners[0]?.closure : undefined;
+    return { object: set, listeners, refusal: invalid?.because('ListenersNotValid') };
+  });
+}
+
+function resolveBackendCertificate(view: View, gateway: Gateway): GatewayEntry | Problem | undefined {
+  const reference = gateway.spec.tls?.backend?.clientCertificateRef;
+  const from = { kind: 'Gateway', namespace: namespaceOf(gateway) } as const;
+  const resolved = reference && resolveCertificate(view, from, reference, 'spec.tls.backend.clientCertificateRef');
+  return isProblem(resolved) && resolved.reason !== 'RefNotPermitted' ? resolved.because('InvalidClientCertificateRef') : resolved;
 }
 
 function findNameProblem({ mesh, settings }: View, gateway: Gateway, meshName: string, owner: Gateway | undefined): Problem | undefined {
@@ -62,7 +117,5 @@ function findUnsupported({ spec }: Gateway): Problem | undefined {
     );
   if (spec.infrastructure?.parametersRef !== undefined)
     return new Problem('InvalidParameters', 'spec.infrastructure.parametersRef', 'only a GatewayClass can have parameters');
-  const tls = { 'spec.tls.frontend': spec.tls?.frontend, 'spec.tls.backend': spec.tls?.backend, 'spec.backendTLS': spec.backendTLS };
-  const [field] = Object.entries(tls).find(([, value]) => value !== undefined) ?? [];
-  return field === undefined ? undefined : unsupported(field);
+  return spec.backendTLS === undefined ? undefined : unsupported('spec.backendTLS');
 }

@@ -7,7 +7,7 @@ import type { HeaderModifier, HttpFilter, HttpRule, PathModifier, Reference } fr
 import { describeKind, describeMissing } from './references.ts';
 import type { View } from './view.ts';
 
-export type EntryFilters = Pick<HttpRouteRule, 'Filters' | 'ResponseFilters'>;
+export type EntryFilters = Pick<HttpRouteRule, 'ResponseFilters'> & { readonly Filters: Omit<HttpRouteRule['Filters'], 'Mirrors'> };
 type Settings = Partial<Pick<EntryFilters['Filters'], 'RetryFilter' | 'TimeoutFilter'>>;
 
 /** In an entry 0 stands for the default timeout, and a negative value for none. */
@@ -25,7 +25,7 @@ export function noFilters(): EntryFilters {
   return { Filters: { Headers: [], ExtProc: [] }, ResponseFilters: { Headers: [] } };
 }
 
-/** Translates the `filters` of the rule or backend at `field` in a route of `namespace`. */
+/** Translates the `filters` of the rule or backend at `field` in a route of `namespace`, apart from mirrors. */
 export function translateFilters(view: View, namespace: string, given: readonly HttpFilter[], field: string): TranslatedFilters {
   const filters = noFilters();
   const problems: Problem[] = [];
@@ -47,7 +47,7 @@ export function translateFilters(view: View, namespace: string, given: readonly 
       const settings = resolveExtension(view, namespace, extensionRef, `${own}.extensionRef`);
       if (isProblem(settings)) problems.push(settings);
       else Object.assign(filters.Filters, settings);
-    } else problems.push(unsupported(`${own}.type`, `the gateway has no filter ${type}`));
+    } else if (filter.requestMirror === undefined) problems.push(unsupported(`${own}.type`, `the gateway has no filter ${type}`));
   }
   const refusal = findFilterProblem(withRewrite(filters, rewrite?.replaceFullPath ?? rewrite?.replacePrefixMatch));
   if (refusal !== undefined) problems.push(unsupported(`${field}.filters`, refusal));
@@ -61,6 +61,14 @@ export function withRewrite(filters: EntryFilters, Path: string | undefined): En
   return { ...filters, Filters: { ...filters.Filters, ...changed } };
 }
 
+/** Adds the `retry` of a rule, which takes precedence over a RouteRetryFilter. */
+export function withRetry(filters: EntryFilters, { retry }: HttpRule): EntryFilters {
+  const { attempts: NumRetries = 1, codes = [] } = retry ?? { attempts: 0 };
+  if (NumRetries < 1) return filters;
+  const RetryFilter = { NumRetries, RetryOn: ['reset'], RetryOnStatusCodes: [...codes], RetryOnConnectFailure: true };
+  return { ...filters, Filters: { ...filters.Filters, RetryFilter } };
+}
+
 /**
  * Adds the `timeouts` of a rule, which take precedence over a RouteTimeoutFilter. The gateway has one timeout for all attempts, so
  * `backendRequest` can stand in for it only when there are no retries.
@@ -69,7 +77,7 @@ export function withTimeouts(filters: EntryFilters, { timeouts = {} }: HttpRule,
   const [request, attempt] = [timeouts.request, timeouts.backendRequest].map((text) => (text === undefined ? text : nanosecondsOf(text)));
   if (request === undefined && attempt === undefined) return filters;
   if (attempt && attempt !== request && filters.Filters.RetryFilter !== undefined)
-    return unsupported(`${field}.timeouts.backendRequest`, 'the gateway has no timeout for a single attempt of a RouteRetryFilter');
+    return unsupported(`${field}.timeouts.backendRequest`, 'the gateway has no timeout for a single attempt of several');
   const TimeoutFilter = { IdleTimeout: 0, ...filters.Filters.TimeoutFilter, RequestTimeout: attempt || request || NO_TIMEOUT };
   return { ...filters, Filters: { ...filters.Filters, TimeoutFilter } };
 }

@@ -128,7 +128,8 @@ describe('a rule that cannot work', () => {
   const backendRewrite = { name: 'b', port: 80, filters: [{ type: 'URLRewrite', urlRewrite: { path: { replaceFullPath: '/' } } }] };
 
   it.each([
-    [{ filters: [{ type: 'RequestMirror', requestMirror: {} }] }, 'filters[0].type: the gateway has no filter RequestMirror'],
+    [{ filters: [{ type: 'ExternalAuth', externalAuth: {} }] }, 'filters[0].type: the gateway has no filter ExternalAuth'],
+    [{ retry: { backoff: '1s' } }, 'retry.backoff'],
     [
       { filters: [{ type: 'RequestRedirect', requestRedirect: { path: { replaceFullPath: '/?a' } } }] },
       'filters: Redirect must have a path',
@@ -151,7 +152,7 @@ describe('a rule that cannot work', () => {
 
   it("leaves a route without another rule unaccepted, and still keeps its requests from another's", () => {
     const own = world().route('shop/wide', [to('a')]);
-    own.route('shop/r', [to('b', prefix('/admin'), { filters: [{ type: 'RequestMirror' }] })]);
+    own.route('shop/r', [to('b', prefix('/admin'), { filters: [{ type: 'ExternalAuth' }] })]);
     expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([expect.stringMatching(/^Accepted UnsupportedValue spec.rules\[0\].filters/)]);
     expect([own.call('/'), own.call('/admin'), own.served()?.Problems]).toEqual(['a', 500, []]);
     expect(own.statusOf('Gateway', 'shop/edge').listeners?.[0]?.attachedRoutes).toBe(1);
@@ -187,4 +188,44 @@ it('rewrites the host together with the path, and answers preflight requests', (
   const headers = { origin: 'https://a.test', 'access-control-request-method': 'PUT' };
   const granted = own.ruleFor('/api/x', { method: 'OPTIONS', headers })?.Preflight?.ResponseHeaders?.Set;
   expect(granted).toMatchObject({ 'access-control-allow-credentials': 'true' });
+});
+
+describe('a rule', () => {
+  const worldWith = (more: object): World =>
+    new World()
+      .gateway('shop/edge')
+      .services('shop/a', 'shop/b')
+      .route('shop/r', [to('a', {}, more)]);
+
+  it('mirrors a share of its requests, and serves them although another mirror is missing', () => {
+    const mirror = (name: string) => ({ requestMirror: { backendRef: { name, port: 80 }, fraction: { numerator: 1, denominator: 8 } } });
+    const own = worldWith({ filters: [mirror('gone'), mirror('b')] });
+    expect(own.ruleFor('/')?.Backends).toMatchObject([{ Service: 'a', Mirrors: [{ Service: 'b', Percent: 12.5 }] }]);
+    expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([
+      expect.stringContaining('BackendNotFound spec.rules[0].filters[0].requestMirror'),
+    ]);
+  });
+
+  it('retries', () => {
+    const { Backends } = worldWith({ retry: { codes: [503], attempts: 3 } }).ruleFor('/') ?? {};
+    expect(Backends).toMatchObject([{ Filters: { NumRetries: 3, RetryOnStatusCodes: [503], RetryOnConnectFailure: true } }]);
+  });
+});
+
+describe('a GRPCRoute', () => {
+  it.each([
+    [{ service: 'shop.Cart', method: 'Add' }, ['a', 404, 404]],
+    [{ service: 'shop.Cart' }, ['a', 'a', 404]],
+    [{ method: 'Add' }, ['a', 404, 'a']],
+    [{ type: 'RegularExpression', method: '^Get|AddAll$' }, [404, 'a', 404]],
+    [undefined, ['a', 'a', 'a']],
+  ])('matches the method %j, beside an HTTPRoute of its name', (method, expected) => {
+    const own = new World()
+      .gateway('shop/edge')
+      .services('shop/a', 'shop/b')
+      .route('shop/r', [to('b', prefix('/web'))]);
+    own.route('shop/r', [to('a', { method })], {}, 'GRPCRoute').protocols.set('a', 'grpc');
+    expect(['/shop.Cart/Add', '/shop.Cart/AddAll', '/shop.Carts/Add', '/web'].map((path) => own.call(path))).toEqual([...expected, 'b']);
+    expect(own.ruleFor(expected[0] === 'a' ? '/shop.Cart/Add' : '/shop.Cart/AddAll')?.Backends[0]?.Filters.RequestTimeout).toBe('-1s');
+  });
 });

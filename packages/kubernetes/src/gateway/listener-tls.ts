@@ -2,14 +2,18 @@ import { parseConfigEntry } from '@lictor/mesh';
 import { memoised } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { KubeSecret } from '../api/resources.ts';
+import { type CaBundle, resolveCas } from './ca-certificates.ts';
 import { Problem, unsupported } from './conditions.ts';
 import { type GatewayEntry, entryHead, entryNameOf } from './entries.ts';
-import { type Listener, namespaceOf, type Reference } from './objects.ts';
-import { describeKind, describeMissing, findMissingGrant, targetOf } from './references.ts';
+import { type Gateway, type Listener, namespaceOf, type Reference } from './objects.ts';
+import { describeKind, describeMissing, findMissingGrant, type Referrer, targetOf } from './references.ts';
 import type { View } from './view.ts';
 
 const OPTION_PREFIX = 'api-gateway.consul.hashicorp.com/';
 const OPTIONS = ['tls_min_version', 'tls_max_version', 'tls_cipher_suites'].map((name) => OPTION_PREFIX + name);
+const INSECURE_MODE = 'AllowInsecureFallback';
+
+export const NO_CLIENT_CAS: CaBundle = { pem: '', unresolved: [] };
 
 /** Checking a key takes long, so each version of a Secret is checked once. */
 const certificateOf = memoised((secret: KubeSecret): { readonly entry: GatewayEntry; readonly refusal: string | undefined } => {
@@ -22,17 +26,33 @@ const certificateOf = memoised((secret: KubeSecret): { readonly entry: GatewayEn
   return { entry, refusal: findRefusal(entry) };
 });
 
-/** Returns the entry for one of the `certificateRefs` of a Gateway in `namespace`. */
-export function resolveCertificate(view: View, namespace: string, reference: Reference, field: string): GatewayEntry | Problem {
-  const target = targetOf(reference, { group: '', kind: 'Secret', namespace });
+/** Returns the entry for a reference to a Secret with a certificate and its key. */
+export function resolveCertificate(view: View, from: Referrer, reference: Reference, field: string): GatewayEntry | Problem {
+  const target = targetOf(reference, { group: '', kind: 'Secret', namespace: from.namespace });
   const invalid = (explanation: string): Problem => new Problem('InvalidCertificateRef', field, explanation);
   if (describeKind(target) !== 'Secret') return invalid(`a certificate must be a Secret, not a ${describeKind(target)}`);
-  const missingGrant = findMissingGrant(view, { kind: 'Gateway', namespace }, target, field);
+  const missingGrant = findMissingGrant(view, from, target, field);
   if (missingGrant !== undefined) return missingGrant;
   const secret = view.objects.Secret.get(target);
   if (secret === undefined) return invalid(`${describeMissing('Secret', target)} with the type kubernetes.io/tls`);
   const { entry, refusal } = certificateOf(secret);
   return refusal === undefined ? entry : invalid(`the Secret ${target.name} is unusable: ${refusal}`);
+}
+
+/** Returns the CAs for the clients of a port. The bundle is empty when a client needs no valid certificate. */
+export function resolveClientCas(view: View, gateway: Gateway, port: number): CaBundle {
+  const { default: usual, perPort = [] } = gateway.spec.tls?.frontend ?? {};
+  const at = perPort.findIndex((each) => each.port === port);
+  const validation = (perPort[at]?.tls ?? usual)?.validation;
+  if (validation === undefined) return NO_CLIENT_CAS;
+  const field = `spec.tls.frontend.${at < 0 ? 'default' : `perPort[${at}].tls`}.validation.caCertificateRefs`;
+  const bundle = resolveCas(view, { kind: 'Gateway', namespace: namespaceOf(gateway) }, validation.caCertificateRefs, field);
+  return validation.mode === INSECURE_MODE && typeof bundle.pem === 'string' ? { ...bundle, pem: '' } : bundle;
+}
+
+export function admitsUnverifiedClients({ spec }: Gateway): boolean {
+  const { default: usual, perPort = [] } = spec.tls?.frontend ?? {};
+  return [usual, ...perPort.map(({ tls }) => tls)].some((each) => each?.validation?.mode === INSECURE_MODE);
 }
 
 /** Returns the options of a listener as the fields of `TLS` in an api-gateway. */
@@ -41,10 +61,10 @@ export function tlsParametersOf({ tls }: Listener): Readonly<Record<string, unkn
   return { MinVersion, MaxVersion, CipherSuites: suites.match(/[^\s,]+/g) ?? [] };
 }
 
-/** Returns what the gateway cannot do of the TLS settings of a listener with the protocol HTTPS or TLS. */
+/** Returns what the gateway cannot do of the TLS settings of a listener that terminates TLS. */
 export function findTlsProblem(listener: Listener, field: string): Problem | undefined {
   const { mode = 'Terminate', certificateRefs = [], options = {}, frontendValidation } = listener.tls ?? {};
-  if (mode !== 'Terminate') return unsupported(`${field}.tls.mode`, 'the gateway supports only Terminate: use the protocol TCP instead');
+  if (mode !== 'Terminate') return unsupported(`${field}.tls.mode`, 'the modes are Terminate, and Passthrough for the protocol TLS');
   if (frontendValidation !== undefined) return unsupported(`${field}.tls.frontendValidation`);
   if (certificateRefs.length === 0) return unsupported(`${field}.tls.certificateRefs`, 'the listener needs a certificate');
   const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));

@@ -3,26 +3,37 @@ import { isProblem, Problem, unsupported } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED } from './consul-objects.ts';
 import type { GatewayEntry } from './entries.ts';
 import { EVERY_HOST } from './hostnames.ts';
-import { findTlsProblem, resolveCertificate, tlsParametersOf } from './listener-tls.ts';
-import { type Gateway, GATEWAY_GROUP, type Listener, namespaceOf } from './objects.ts';
+import { findTlsProblem, NO_CLIENT_CAS, resolveCertificate, resolveClientCas, tlsParametersOf } from './listener-tls.ts';
+import { type Gateway, GATEWAY_GROUP, type Listener, type ListenerSet, namespaceOf, type RouteKind } from './objects.ts';
 import { describeKind } from './references.ts';
 import type { View } from './view.ts';
 
-export type RouteKind = 'HTTPRoute' | 'TCPRoute';
-
-const PROTOCOLS: ReadonlyMap<string, { readonly routeKind: RouteKind; readonly hasTls: boolean }> = new Map([
-  ['HTTP', { routeKind: 'HTTPRoute', hasTls: false }],
-  ['HTTPS', { routeKind: 'HTTPRoute', hasTls: true }],
-  ['TCP', { routeKind: 'TCPRoute', hasTls: false }],
-  ['TLS', { routeKind: 'TCPRoute', hasTls: true }],
+const PROTOCOLS: ReadonlyMap<string, readonly RouteKind[]> = new Map([
+  ['HTTP', ['HTTPRoute', 'GRPCRoute']],
+  ['HTTPS', ['HTTPRoute', 'GRPCRoute']],
+  ['TCP', ['TCPRoute']],
+  ['TLS', ['TLSRoute', 'TCPRoute']],
 ]);
+
+export interface ListenerPlace {
+  readonly gateway: Gateway;
+  /** It is absent for a listener of the Gateway itself. */
+  readonly set?: ListenerSet;
+  /** The listeners with which this one must not conflict. */
+  readonly rivals: readonly Listener[];
+  /** The ports that the Gateway's pods use themselves. */
+  readonly reservedPorts: readonly number[];
+}
 
 export interface CheckedListener {
   readonly spec: Listener;
   readonly hostname: string;
-  /** The kind of the routes that may attach. It is undefined when the listener allows none that fits its protocol. */
-  readonly routeKind: RouteKind | undefined;
+  readonly isOfSet: boolean;
+  /** The kinds of the routes that may attach. */
+  readonly routeKinds: readonly RouteKind[];
   readonly certificates: readonly GatewayEntry[];
+  /** The CAs of which one must have signed a client's certificate, or the empty text. */
+  readonly clientCa: string;
   /** Why the listener is not accepted. A conflict is one such reason. */
   readonly refusal: Problem | undefined;
   readonly conflict: Problem | undefined;
@@ -31,42 +42,59 @@ export interface CheckedListener {
   readonly closure: Problem | undefined;
 }
 
-/** Checks one listener of a Gateway, whose pods use `reservedPorts` themselves. */
-export function checkListener(view: View, gateway: Gateway, spec: Listener, reservedPorts: readonly number[]): CheckedListener {
-  const field = `spec.listeners[${gateway.spec.listeners.indexOf(spec)}]`;
-  const protocol = PROTOCOLS.get(spec.protocol);
-  const rivals = gateway.spec.listeners.filter((other) => other !== spec && other.port === spec.port && PROTOCOLS.has(other.protocol));
-  const conflict = protocol && findConflict(spec, rivals, field);
+export function checkListener(view: View, spec: Listener, { gateway, set, rivals, reservedPorts }: ListenerPlace): CheckedListener {
+  const field = `spec.listeners[${(set ?? gateway).spec.listeners.indexOf(spec)}]`;
+  const neighbours = rivals.filter((other) => other !== spec && other.port === spec.port && PROTOCOLS.has(other.protocol));
+  const conflict = PROTOCOLS.has(spec.protocol) ? findConflict(spec, neighbours, field) : undefined;
+  const clientCas = terminatesTls(spec) ? resolveClientCas(view, gateway, spec.port) : NO_CLIENT_CAS;
   const refusal =
     findUnsupported(spec, reservedPorts, field) ??
     conflict ??
-    findOtherOptions(spec, gateway, field) ??
-    findPolicyDemand(view, gateway, spec, field);
+    (set === undefined && sharesTls(view, spec) ? findOtherOptions(spec, gateway, field) : undefined) ??
+    findPolicyDemand(view, gateway, spec, field) ??
+    [clientCas.pem].find(isProblem);
 
-  const references = protocol?.hasTls ? (spec.tls?.certificateRefs ?? []) : [];
-  const resolved = references.map((each, at) =>
-    resolveCertificate(view, namespaceOf(gateway), each, `${field}.tls.certificateRefs[${at}]`),
-  );
+  const from = { kind: set === undefined ? 'Gateway' : 'ListenerSet', namespace: namespaceOf(set ?? gateway) } as const;
+  const references = terminatesTls(spec) ? (spec.tls?.certificateRefs ?? []) : [];
+  const resolved = references.map((each, at) => resolveCertificate(view, from, each, `${field}.tls.certificateRefs[${at}]`));
+  const possible: readonly RouteKind[] = hasTls(spec) && !terminatesTls(spec) ? ['TLSRoute'] : (PROTOCOLS.get(spec.protocol) ?? []);
   const kinds = spec.allowedRoutes?.kinds ?? [];
   const wrongKinds = kinds.flatMap(({ group = GATEWAY_GROUP, kind }, at) => {
     const explanation = `a listener with the protocol ${spec.protocol} cannot take a ${describeKind({ group, kind })}`;
-    const fits = group === GATEWAY_GROUP && kind === protocol?.routeKind;
+    const fits = group === GATEWAY_GROUP && possible.some((each) => each === kind);
     return fits ? [] : new Problem('InvalidRouteKinds', `${field}.allowedRoutes.kinds[${at}]`, explanation);
   });
   return {
     spec,
     hostname: spec.hostname ?? EVERY_HOST,
-    routeKind: kinds.length > 0 && wrongKinds.length === kinds.length ? undefined : protocol?.routeKind,
+    isOfSet: set !== undefined,
+    routeKinds: possible.filter(
+      (each) => kinds.length === 0 || kinds.some(({ group = GATEWAY_GROUP, kind }) => group === GATEWAY_GROUP && kind === each),
+    ),
     certificates: resolved.filter((each): each is GatewayEntry => !isProblem(each)),
+    clientCa: isProblem(clientCas.pem) ? '' : clientCas.pem,
     refusal,
     conflict,
-    unresolved: [...resolved.filter(isProblem), ...wrongKinds],
+    unresolved: [...resolved.filter(isProblem), ...clientCas.unresolved, ...wrongKinds],
     closure: refusal ?? resolved.find(isProblem),
   };
 }
 
 export function isHttp({ protocol }: Listener): boolean {
-  return PROTOCOLS.get(protocol)?.routeKind === 'HTTPRoute';
+  return protocol === 'HTTP' || protocol === 'HTTPS';
+}
+
+export function hasTls({ protocol }: Listener): boolean {
+  return protocol === 'HTTPS' || protocol === 'TLS';
+}
+
+export function terminatesTls({ protocol, tls }: Listener): boolean {
+  return protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
+}
+
+/** In a release of 0.2 the HTTPS listeners of a port share their certificates and options, and serve a client with any server name. */
+export function sharesTls({ settings }: View, { protocol }: Listener): boolean {
+  return settings.connectInject.compatibilityVersion === '0.2' && protocol === 'HTTPS';
 }
 
 /** Returns a problem when a policy names something other than a Gateway of its own namespace. */
@@ -77,25 +105,23 @@ export function findForeignTarget(policy: GatewayPolicy): Problem | undefined {
 }
 
 function findUnsupported(spec: Listener, reservedPorts: readonly number[], field: string): Problem | undefined {
-  const protocol = PROTOCOLS.get(spec.protocol);
-  if (protocol === undefined)
+  if (!PROTOCOLS.has(spec.protocol))
     return new Problem('UnsupportedProtocol', `${field}.protocol`, `the protocols are ${[...PROTOCOLS.keys()].join(', ')}`);
   if (reservedPorts.includes(spec.port))
     return new Problem('PortUnavailable', `${field}.port`, `the pod uses the port ${spec.port} itself`);
-  if (!isHttp(spec) && spec.hostname !== undefined) return unsupported(`${field}.hostname`, 'only HTTP and HTTPS are routed by hostname');
-  return protocol.hasTls ? findTlsProblem(spec, field) : undefined;
+  if (spec.protocol === 'TCP' && spec.hostname !== undefined) return unsupported(`${field}.hostname`, 'a TCP connection has no hostname');
+  return terminatesTls(spec) ? findTlsProblem(spec, field) : undefined;
 }
 
-/** The specification lets none of the listeners in a conflict win. */
+/** HTTPS and TLS can share a port, because the server name tells their connections apart. */
 function findConflict(spec: Listener, rivals: readonly Listener[], field: string): Problem | undefined {
-  const stranger = rivals.find(({ protocol }) => protocol !== spec.protocol);
+  const stranger = rivals.find((other) => other.protocol !== spec.protocol && !(hasTls(other) && hasTls(spec)));
   if (stranger !== undefined)
     return new Problem('ProtocolConflict', `${field}.protocol`, `the listener ${stranger.name} uses the port for ${stranger.protocol}`);
   const twin = rivals.find(({ hostname }) => hostname === spec.hostname);
   return twin && new Problem('HostnameConflict', `${field}.hostname`, `the listener ${twin.name} has the same port and hostname`);
 }
 
-/** A port has one set of TLS parameters. */
 function findOtherOptions(spec: Listener, gateway: Gateway, field: string): Problem | undefined {
   const first = gateway.spec.listeners.find(({ port, protocol }) => port === spec.port && protocol === spec.protocol) ?? spec;
   if (isDeepStrictEqual(tlsParametersOf(spec), tlsParametersOf(first))) return undefined;

@@ -5,6 +5,9 @@ import type { Json, KubeObject } from '../api/resources.ts';
 
 export const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
+export const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute'] as const;
+export type RouteKind = (typeof ROUTE_KINDS)[number];
+
 export type Labels = Readonly<Record<string, string>>;
 
 export interface Condition {
@@ -39,10 +42,31 @@ export interface Gateway extends KubeObject {
     readonly listeners: readonly Listener[];
     readonly addresses?: readonly unknown[];
     readonly infrastructure?: { readonly labels?: Labels; readonly annotations?: Labels; readonly parametersRef?: Reference };
-    readonly tls?: { readonly frontend?: unknown; readonly backend?: unknown };
+    readonly allowedListeners?: { readonly namespaces?: AllowedNamespaces };
+    readonly tls?: {
+      readonly frontend?: {
+        readonly default?: FrontendTls;
+        readonly perPort?: readonly { readonly port: number; readonly tls: FrontendTls }[];
+      };
+      readonly backend?: { readonly clientCertificateRef?: Reference };
+    };
     readonly backendTLS?: unknown;
   };
   readonly status?: GatewayStatus;
+}
+
+export interface FrontendTls {
+  readonly validation?: { readonly caCertificateRefs: readonly Reference[]; readonly mode?: string };
+}
+
+export interface AllowedNamespaces {
+  readonly from?: string;
+  readonly selector?: Json<V1LabelSelector>;
+}
+
+export interface ListenerSet extends KubeObject {
+  readonly spec: { readonly parentRef: Reference; readonly listeners: readonly Listener[] };
+  readonly status?: Pick<GatewayStatus, 'conditions' | 'listeners'>;
 }
 
 export interface Listener {
@@ -57,7 +81,7 @@ export interface Listener {
     readonly frontendValidation?: unknown;
   };
   readonly allowedRoutes?: {
-    readonly namespaces?: { readonly from?: string; readonly selector?: Json<V1LabelSelector> };
+    readonly namespaces?: AllowedNamespaces;
     readonly kinds?: readonly RouteGroupKind[];
   };
 }
@@ -70,6 +94,7 @@ export interface RouteGroupKind {
 export interface GatewayStatus extends Conditions {
   readonly addresses?: readonly { readonly type: string; readonly value: string }[];
   readonly listeners?: readonly ListenerStatus[];
+  readonly attachedListenerSets?: number;
 }
 
 export interface ListenerStatus extends Conditions {
@@ -87,10 +112,10 @@ export interface RouteStatus {
   readonly parents?: readonly (Conditions & { readonly parentRef: ParentReference; readonly controllerName: string })[];
 }
 
-export interface Route<Rule = unknown> extends KubeObject {
+export interface Route<Rule = { readonly backendRefs?: readonly BackendReference[] }> extends KubeObject {
   readonly spec: {
     readonly parentRefs?: readonly ParentReference[];
-    /** Only an HTTPRoute has these. */
+    /** A TCPRoute has none. */
     readonly hostnames?: readonly string[];
     readonly rules?: readonly Rule[];
   };
@@ -98,7 +123,12 @@ export interface Route<Rule = unknown> extends KubeObject {
 }
 
 export type HttpRoute = Route<HttpRule>;
-export type TcpRoute = Route<{ readonly backendRefs?: readonly BackendReference[] }>;
+export type GrpcRoute = Route<Omit<HttpRule, 'matches'> & { readonly matches?: readonly GrpcMatch[] }>;
+
+export interface GrpcMatch {
+  readonly method?: { readonly type?: string; readonly service?: string; readonly method?: string };
+  readonly headers?: readonly ValueMatch[];
+}
 
 export interface BackendReference extends Reference {
   readonly port?: number;
@@ -111,7 +141,7 @@ export interface HttpRule {
   readonly filters?: readonly HttpFilter[];
   readonly backendRefs?: readonly BackendReference[];
   readonly timeouts?: { readonly request?: string; readonly backendRequest?: string };
-  readonly retry?: unknown;
+  readonly retry?: { readonly codes?: readonly number[]; readonly attempts?: number; readonly backoff?: string };
   readonly sessionPersistence?: unknown;
 }
 
@@ -140,6 +170,11 @@ export interface HttpFilter {
     readonly path?: PathModifier;
     readonly statusCode?: number;
   };
+  readonly requestMirror?: {
+    readonly backendRef: BackendReference;
+    readonly percent?: number;
+    readonly fraction?: { readonly numerator: number; readonly denominator?: number };
+  };
   readonly cors?: {
     readonly allowOrigins?: readonly string[];
     readonly allowMethods?: readonly string[];
@@ -160,6 +195,24 @@ export interface HeaderModifier {
 export interface PathModifier {
   readonly replaceFullPath?: string;
   readonly replacePrefixMatch?: string;
+}
+
+export interface BackendTlsPolicy extends KubeObject {
+  readonly spec: {
+    readonly targetRefs: readonly ParentReference[];
+    readonly validation: {
+      readonly hostname: string;
+      readonly caCertificateRefs?: readonly Reference[];
+      readonly wellKnownCACertificates?: string;
+      readonly subjectAltNames?: readonly { readonly hostname?: string; readonly uri?: string }[];
+    };
+    readonly options?: Labels;
+  };
+  readonly status?: PolicyStatus;
+}
+
+export interface PolicyStatus {
+  readonly ancestors?: readonly (Conditions & { readonly ancestorRef: ParentReference; readonly controllerName: string })[];
 }
 
 export interface ReferenceGrant extends KubeObject {

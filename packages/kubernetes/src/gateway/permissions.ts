@@ -1,16 +1,17 @@
 import { GROUP } from '../common/names.ts';
 
 const GATEWAY_API = ['gateway.networking.k8s.io'];
+const WITH_STATUS = ['gateways', 'listenersets', 'httproutes', 'grpcroutes', 'tlsroutes', 'tcproutes', 'backendtlspolicies'];
 const FOLLOW = ['list', 'watch'];
 
 /** What the controller of the Gateway API may do. It asks only for Secrets of the type `kubernetes.io/tls`, which a role cannot express. */
 export const GATEWAY_PERMISSIONS = {
   cluster: [
     { apiGroups: GATEWAY_API, resources: ['gatewayclasses'], verbs: [...FOLLOW, 'create'] },
-    { apiGroups: GATEWAY_API, resources: ['gateways', 'httproutes', 'tcproutes', 'referencegrants'], verbs: FOLLOW },
+    { apiGroups: GATEWAY_API, resources: [...WITH_STATUS, 'referencegrants'], verbs: FOLLOW },
     {
       apiGroups: GATEWAY_API,
-      resources: ['gatewayclasses/status', 'gateways/status', 'httproutes/status', 'tcproutes/status'],
+      resources: ['gatewayclasses', ...WITH_STATUS].map((plural) => `${plural}/status`),
       verbs: ['patch'],
     },
     {
@@ -20,7 +21,7 @@ export const GATEWAY_PERMISSIONS = {
     },
     { apiGroups: [GROUP], resources: ['gatewaypolicies/status', 'routeauthfilters/status'], verbs: ['patch'] },
     { apiGroups: [''], resources: ['namespaces'], verbs: ['get'] },
-    { apiGroups: [''], resources: ['namespaces', 'pods', 'secrets'], verbs: FOLLOW },
+    { apiGroups: [''], resources: ['configmaps', 'namespaces', 'pods', 'secrets'], verbs: FOLLOW },
     { apiGroups: [''], resources: ['services', 'serviceaccounts'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },
     { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: FOLLOW },
     { apiGroups: ['apps'], resources: ['deployments'], verbs: [...FOLLOW, 'create', 'patch', 'delete'] },

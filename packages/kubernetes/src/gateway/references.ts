@@ -1,11 +1,12 @@
-import type { ObjectName } from '../api/resources.ts';
+import type { V1LabelSelector } from '@kubernetes/client-node';
+import type { Json, ObjectName } from '../api/resources.ts';
 import { Problem } from './conditions.ts';
-import { GATEWAY_GROUP, type Reference } from './objects.ts';
+import { type AllowedNamespaces, GATEWAY_GROUP, type Labels, type Reference, type RouteKind } from './objects.ts';
 import type { View } from './view.ts';
 
-/** A Gateway or a route that refers to other objects. */
+/** An object that refers to others. */
 export interface Referrer {
-  readonly kind: 'Gateway' | 'HTTPRoute' | 'TCPRoute';
+  readonly kind: 'Gateway' | 'ListenerSet' | 'BackendTLSPolicy' | RouteKind;
   readonly namespace: string;
 }
 
@@ -27,6 +28,22 @@ export function findMissingGrant({ objects }: View, from: Referrer, to: Target, 
   );
   const explanation = `no ReferenceGrant in ${to.namespace} lets a ${from.kind} of ${from.namespace} refer to the ${to.kind} ${to.name}`;
   return isGranted ? undefined : new Problem('RefNotPermitted', field, explanation);
+}
+
+/** Whether an object in the namespace `own` lets those of `other` attach to it. */
+export function allowsNamespace({ objects }: View, { from, selector }: AllowedNamespaces, own: string, other: string): boolean {
+  if (from !== 'Selector') return from === 'All' || (from === 'Same' && other === own);
+  const found = objects.Namespace.get({ name: other });
+  return found !== undefined && selector !== undefined && selects(selector, found.metadata.labels ?? {});
+}
+
+function selects({ matchLabels = {}, matchExpressions = [] }: Json<V1LabelSelector>, labels: Labels): boolean {
+  const equalities = Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] }));
+  return [...equalities, ...matchExpressions].every(({ key, operator, values = [] }) => {
+    const exists = Object.hasOwn(labels, key);
+    const isIn = exists && values.includes(labels[key] ?? '');
+    return { In: isIn, NotIn: !isIn, Exists: exists, DoesNotExist: !exists }[operator] === true;
+  });
 }
 
 export function describeKind({ group = '', kind = '' }: Omit<Reference, 'name'>): string {

@@ -1,36 +1,38 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
 import { keyOf } from '../api/resources.ts';
 import { byAge } from '../pods/objects.ts';
-import { type Attachment, attach } from './attachment.ts';
+import { type Attachment, attach, parentsAmong } from './attachment.ts';
 import { unsupported } from './conditions.ts';
 import type { CheckedGateway } from './gateways.ts';
+import { asHttpRoute } from './grpc-routes.ts';
 import { type TranslatedHttpRoute, translateHttpRoute } from './http-routes.ts';
 import type { CheckedListener } from './listeners.ts';
-import type { Route } from './objects.ts';
+import type { Route, RouteKind } from './objects.ts';
 import { type TranslatedTcpRoute, translateTcpRoute } from './tcp-routes.ts';
-import type { View } from './view.ts';
+import type { Kinds, View } from './view.ts';
 
-export type CheckedRoute = { readonly object: Route; readonly attachments: readonly Attachment[] } & (
-  | ({ readonly kind: 'HTTPRoute' } & TranslatedHttpRoute)
-  | ({ readonly kind: 'TCPRoute' } & TranslatedTcpRoute)
-);
+type Translated = TranslatedHttpRoute | TranslatedTcpRoute;
+
+export type CheckedRoute = Translated & { readonly kind: RouteKind; readonly object: Route; readonly attachments: readonly Attachment[] };
 
 /** The routes of each listener, the oldest first. */
 export type RoutesByListener = ReadonlyMap<CheckedListener, ReadonlySet<CheckedRoute>>;
 
 /** Checks the routes that have one of `gateways` as a parent, the oldest of each kind first. */
 export function* checkRoutes(view: View, gateways: readonly CheckedGateway[]): Steps<CheckedRoute[]> {
-  const byKey = new Map(gateways.map((gateway) => [keyOf(gateway.object.metadata), gateway]));
-  const http = yield* flatMapInSteps(view.objects.HTTPRoute.list().toSorted(byAge), (object): CheckedRoute[] => {
-    const attachments = attach(view, byKey, object, 'HTTPRoute');
-    return attachments.length === 0 ? [] : [{ kind: 'HTTPRoute', object, attachments, ...translateHttpRoute(view, object) }];
-  });
+  const parents = parentsAmong(gateways);
   const owners = new Map<CheckedListener, Route>();
-  const tcp = yield* flatMapInSteps(view.objects.TCPRoute.list().toSorted(byAge), (object): CheckedRoute[] => {
-    const attachments = attach(view, byKey, object, 'TCPRoute').map((attachment) => claim(attachment, object, owners));
-    return attachments.length === 0 ? [] : [{ kind: 'TCPRoute', object, attachments, ...translateTcpRoute(view, object) }];
-  });
-  return [...http, ...tcp];
+  const check = <Kind extends RouteKind>(kind: Kind, translate: (route: Kinds[Kind]) => Translated): Steps<CheckedRoute[]> =>
+    flatMapInSteps(view.objects[kind].list().toSorted(byAge), (object) => {
+      const attachments = attach(view, parents, object, kind).map((each) => (kind === 'TCPRoute' ? claim(each, object, owners) : each));
+      return attachments.length === 0 ? [] : [{ kind, object, attachments, ...translate(object) }];
+    });
+  return [
+    ...(yield* check('HTTPRoute', (route) => translateHttpRoute(view, route, 'HTTPRoute'))),
+    ...(yield* check('GRPCRoute', (route) => translateHttpRoute(view, asHttpRoute(route), 'GRPCRoute'))),
+    ...(yield* check('TCPRoute', (route) => translateTcpRoute(view, route, 'TCPRoute'))),
+    ...(yield* check('TLSRoute', (route) => translateTcpRoute(view, route, 'TLSRoute'))),
+  ];
 }
 
 export function groupByListener(routes: readonly CheckedRoute[]): RoutesByListener {

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { messageOf, sleep } from '@lictor/base';
 import { Informer, type InformerOptions } from '../api/informer.ts';
 import {
+  CONFIG_MAPS,
   DEPLOYMENTS,
   type KubeObject,
   NAMESPACES,
@@ -14,6 +15,7 @@ import {
 } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { GROUP } from '../common/names.ts';
+import { trimConfigMap } from './ca-certificates.ts';
 import { GATEWAY_GROUP } from './objects.ts';
 import type { Kinds, Objects, View } from './view.ts';
 import { isOwnObject } from './workload.ts';
@@ -57,8 +59,12 @@ export class ServedKinds {
     this.objects = {
       GatewayClass: custom('GatewayClass', 'gatewayclasses', GATEWAY_GROUP, 'v1', 'v1beta1'),
       Gateway: gateways,
+      ListenerSet: custom('ListenerSet', 'listenersets', GATEWAY_GROUP, 'v1'),
       HTTPRoute: custom('HTTPRoute', 'httproutes', GATEWAY_GROUP, 'v1', 'v1beta1'),
+      GRPCRoute: custom('GRPCRoute', 'grpcroutes', GATEWAY_GROUP, 'v1'),
+      TLSRoute: custom('TLSRoute', 'tlsroutes', GATEWAY_GROUP, 'v1', 'v1alpha3', 'v1alpha2'),
       TCPRoute: custom('TCPRoute', 'tcproutes', GATEWAY_GROUP, 'v1', 'v1alpha2'),
+      BackendTLSPolicy: custom('BackendTLSPolicy', 'backendtlspolicies', GATEWAY_GROUP, 'v1', 'v1alpha3'),
       ReferenceGrant: custom('ReferenceGrant', 'referencegrants', GATEWAY_GROUP, 'v1', 'v1beta1'),
       GatewayClassConfig: custom('GatewayClassConfig', 'gatewayclassconfigs', GROUP, 'v1alpha1'),
       GatewayPolicy: custom('GatewayPolicy', 'gatewaypolicies', GROUP, 'v1alpha1'),
@@ -68,6 +74,7 @@ export class ServedKinds {
       RouteTimeoutFilter: custom('RouteTimeoutFilter', 'routetimeoutfilters', GROUP, 'v1alpha1'),
       Namespace: builtIn(NAMESPACES),
       Secret: builtIn(SECRETS, { fieldSelector: 'type=kubernetes.io/tls' }),
+      ConfigMap: builtIn(CONFIG_MAPS, { trim: trimConfigMap }),
       Service: builtIn(SERVICES),
       ServiceAccount: builtIn(SERVICE_ACCOUNTS, { trim }),
       Deployment: builtIn(DEPLOYMENTS, { trim }),

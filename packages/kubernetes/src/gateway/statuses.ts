@@ -1,17 +1,41 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Service } from '../api/resources.ts';
 import type { Attachment } from './attachment.ts';
+import { checkPolicy, findTargetProblem, servicesOfPolicy } from './backend-tls.ts';
 import { CONTROLLER_NAME, parametersOf } from './classes.ts';
 import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilter } from './consul-objects.ts';
-import type { CheckedGateway } from './gateways.ts';
+import { allListenersOf, type CheckedGateway, type CheckedListenerSet } from './gateways.ts';
+import { admitsUnverifiedClients } from './listener-tls.ts';
 import { type CheckedListener, findForeignTarget } from './listeners.ts';
-import { type Conditions, GATEWAY_GROUP, type GatewayClass, type GatewayStatus, type Route, type RouteStatus } from './objects.ts';
+import {
+  type BackendTlsPolicy,
+  type Conditions,
+  GATEWAY_GROUP,
+  type Gateway,
+  type GatewayClass,
+  type GatewayStatus,
+  type ListenerStatus,
+  namespaceOf,
+  type PolicyStatus,
+  type Route,
+  type RouteStatus,
+} from './objects.ts';
 import type { CheckedRoute, RoutesByListener } from './routes.ts';
 import type { View } from './view.ts';
 
 /** The status of a Gateway has room for this many addresses. */
 const MAX_ADDRESSES = 16;
+/** The status of a policy has room for this many Gateways. */
+const MAX_ANCESTORS = 16;
+
+const RESOLVED = 'all references are resolved';
+const INSECURE: Verdict = {
+  type: 'InsecureFrontendValidationMode',
+  status: 'True',
+  reason: 'ConfigurationChanged',
+  message: 'spec.tls.frontend: clients are served without a valid certificate',
+};
 
 /** How far the entries and objects of a Gateway have come. */
 export interface Progress {
@@ -35,65 +59,118 @@ export function jwtStatusOf(kind: 'GatewayPolicy' | 'RouteAuthFilter', object: G
 }
 
 export function gatewayStatusOf(gateway: CheckedGateway, routes: RoutesByListener, progress: Progress, now: string): GatewayStatus {
-  const { object, listeners, refusal } = gateway;
+  const { object, sets, backendCertificate, refusal } = gateway;
+  const listeners = allListenersOf(gateway);
   const addresses = addressesOf(progress.service);
   const invalid = refusal ?? (listeners.every(({ closure }) => closure) ? listeners[0]?.closure : undefined);
   const noAddress = new Problem('AddressNotAssigned', `Service ${object.metadata.name}`, 'it has no address from a load balancer yet');
   const obstacles = [invalid?.because('Invalid') ?? progress.obstacle ?? (addresses.length === 0 ? noAddress : undefined)];
-  const verdicts = [acceptanceOf(gateway), verdictOf('Programmed', obstacles, 'the gateway is running')];
+  const verdicts = [acceptanceOf(gateway, 'Gateway'), verdictOf('Programmed', obstacles, 'the gateway is running')];
+  if (backendCertificate !== undefined) verdicts.push(verdictOf('ResolvedRefs', [backendCertificate].filter(isProblem), RESOLVED));
+  if (admitsUnverifiedClients(object)) verdicts.push(INSECURE);
+  // Definitions without ListenerSets would drop the count.
+  const hasSets = object.spec.allowedListeners !== undefined || object.status?.attachedListenerSets !== undefined;
   return {
     addresses,
     conditions: stamp(verdicts, object.status, object, now),
-    listeners: listeners.map((listener) => {
-      const { name } = listener.spec;
-      const former = object.status?.listeners?.find((each) => each.name === name);
-      return {
-        name,
-        supportedKinds: listener.routeKind === undefined ? [] : [{ group: GATEWAY_GROUP, kind: listener.routeKind }],
-        attachedRoutes: [...(routes.get(listener) ?? [])].filter(({ hasUsableRule }) => hasUsableRule).length,
-        conditions: stamp(listenerVerdictsOf(listener, refusal, progress), former, object, now),
-      };
-    }),
+    listeners: listenerStatusesOf(gateway, refusal, routes, progress, now),
+    ...(hasSets && { attachedListenerSets: sets.filter((set) => (set.refusal ?? refusal) === undefined).length }),
   };
+}
+
+export function listenerSetStatusOf(
+  set: CheckedListenerSet,
+  gateway: CheckedGateway,
+  routes: RoutesByListener,
+  progress: Progress,
+  now: string,
+): GatewayStatus {
+  const refusal = set.refusal ?? gateway.refusal?.because('ParentNotAccepted');
+  const programmed = verdictOf('Programmed', [refusal ?? progress.obstacle?.because('Pending')], 'the gateway has the listeners');
+  return {
+    conditions: stamp([acceptanceOf({ ...set, refusal }, 'ListenerSet'), programmed], set.object.status, set.object, now),
+    listeners: listenerStatusesOf(set, gateway.refusal, routes, progress, now),
+  };
+}
+
+function listenerStatusesOf(
+  { object, listeners }: CheckedGateway | CheckedListenerSet,
+  ofGateway: Problem | undefined,
+  routes: RoutesByListener,
+  progress: Progress,
+  now: string,
+): ListenerStatus[] {
+  return listeners.map((listener) => {
+    const { name } = listener.spec;
+    const former = object.status?.listeners?.find((each) => each.name === name);
+    return {
+      name,
+      supportedKinds: listener.routeKinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
+      attachedRoutes: [...(routes.get(listener) ?? [])].filter(({ hasUsableRule }) => hasUsableRule).length,
+      conditions: stamp(listenerVerdictsOf(listener, ofGateway, progress), former, object, now),
+    };
+  });
+}
+
+/** @param gateways those whose routes lead to a Service of the policy */
+export function policyStatusOf(view: View, policy: BackendTlsPolicy, gateways: readonly Gateway[], now: string): PolicyStatus {
+  const before = policy.status?.ancestors ?? [];
+  const { tls, unresolved } = checkPolicy(view, policy);
+  const refusals = [...servicesOfPolicy(policy).map((target) => findTargetProblem(view, policy, target)), ...[tls].filter(isProblem)];
+  const verdicts = [verdictOf('Accepted', refusals, 'the gateway connects by TLS'), verdictOf('ResolvedRefs', unresolved, RESOLVED)];
+  const own = gateways.map((gateway) => {
+    const ancestorRef = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(gateway), name: gateway.metadata.name };
+    const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.ancestorRef, ancestorRef));
+    return { ancestorRef, controllerName: CONTROLLER_NAME, conditions: stamp(verdicts, former, policy, now) };
+  });
+  return { ancestors: replaceOwn(before, own).slice(0, MAX_ANCESTORS) };
 }
 
 /** Returns the status of a route, in which the parents of other controllers stay as they are. `checked` is undefined without own parents. */
 export function routeStatusOf(route: Route, checked: CheckedRoute | undefined, now: string): RouteStatus {
   const before = route.status?.parents ?? [];
-  const isOwn = ({ controllerName }: (typeof before)[number]): boolean => controllerName === CONTROLLER_NAME;
   const own = checked?.attachments.map((attachment) => {
     const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.parentRef, attachment.reference));
     const conditions = stamp(routeVerdictsOf(checked, attachment), former, route, now);
     return { parentRef: attachment.reference, controllerName: CONTROLLER_NAME, conditions };
   });
-  // Two controllers that each moved their own parents to the end would write without an end.
-  const left = [...(own ?? [])];
-  return { parents: [...before.flatMap((each) => (isOwn(each) ? (left.shift() ?? []) : each)), ...left] };
+  return { parents: replaceOwn(before, own ?? []) };
 }
 
-function acceptanceOf({ refusal, listeners }: CheckedGateway): Verdict {
+/** The items of other controllers keep their places. Two controllers that each moved their own to the end would write without an end. */
+function replaceOwn<T extends { readonly controllerName: string }>(before: readonly T[], own: readonly T[]): T[] {
+  const left = [...own];
+  return [...before.flatMap((each) => (isOwn(each) ? left.splice(0, 1) : [each])), ...left];
+}
+
+function isOwn({ controllerName }: { readonly controllerName: string }): boolean {
+  return controllerName === CONTROLLER_NAME;
+}
+
+function acceptanceOf({ refusal, listeners }: CheckedGateway | CheckedListenerSet, kind: string): Verdict {
   const invalid = listeners.map((listener) => listener.refusal).filter(isProblem);
-  if (refusal !== undefined || invalid.length === 0) return verdictOf('Accepted', [refusal], 'the Gateway is valid');
+  if (refusal !== undefined || invalid.length === 0) return verdictOf('Accepted', [refusal], `the ${kind} is valid`);
   const status = invalid.length < listeners.length ? 'True' : 'False';
   return { type: 'Accepted', status, reason: 'ListenersNotValid', message: joinMessages(invalid) };
 }
 
 function listenerVerdictsOf(listener: CheckedListener, ofGateway: Problem | undefined, { obstacle }: Progress): Verdict[] {
-  const { refusal, conflict, unresolved, closure } = listener;
+  const { refusal, conflict, unresolved, closure, isOfSet } = listener;
+  const invalid = (isOfSet ? conflict : undefined) ?? (closure ?? ofGateway)?.because('Invalid');
   return [
     verdictOf('Accepted', [refusal], 'the listener is valid'),
     conflict === undefined
       ? { type: 'Conflicted', status: 'False', reason: 'NoConflicts', message: 'the listener differs from all others' }
       : { type: 'Conflicted', status: 'True', reason: conflict.reason, message: conflict.message },
-    verdictOf('ResolvedRefs', unresolved, 'all references are resolved'),
-    verdictOf('Programmed', [(closure ?? ofGateway)?.because('Invalid') ?? obstacle?.because('Pending')], 'the gateway has the listener'),
+    verdictOf('ResolvedRefs', unresolved, RESOLVED),
+    verdictOf('Programmed', [invalid ?? obstacle?.because('Pending')], 'the gateway has the listener'),
   ];
 }
 
 function routeVerdictsOf(route: CheckedRoute, { refusal }: Attachment): Verdict[] {
   const refusals = [refusal, ...(route.hasUsableRule ? [] : route.unsupported)];
   const accepted = verdictOf('Accepted', refusals, 'the route is attached');
-  const verdicts = [accepted, verdictOf('ResolvedRefs', route.unresolved, 'all references are resolved')];
+  const verdicts = [accepted, verdictOf('ResolvedRefs', route.unresolved, RESOLVED)];
   if (accepted.status === 'False' || route.unsupported.length === 0) return verdicts;
   // The specification prescribes the first words.
   const message = `Dropped Rule: ${joinMessages(route.unsupported)}`;

@@ -1,16 +1,16 @@
-import { resolveBackend } from './backends.ts';
+import { type Backend, resolveBackend } from './backends.ts';
 import { isProblem, unsupported } from './conditions.ts';
 import type { RuleFindings } from './http-routes.ts';
-import { namespaceOf, type TcpRoute } from './objects.ts';
+import { namespaceOf, type Route } from './objects.ts';
 import type { View } from './view.ts';
 
 export interface TranslatedTcpRoute extends RuleFindings {
   /** Undefined when connections shall be refused. */
-  readonly service: string | undefined;
+  readonly service: Backend | undefined;
 }
 
-export function translateTcpRoute(view: View, route: TcpRoute): TranslatedTcpRoute {
-  const referrer = { kind: 'TCPRoute', namespace: namespaceOf(route) } as const;
+export function translateTcpRoute(view: View, route: Route, kind: 'TCPRoute' | 'TLSRoute'): TranslatedTcpRoute {
+  const referrer = { kind, namespace: namespaceOf(route) };
   const backends = (route.spec.rules ?? []).flatMap(({ backendRefs = [] }, rule) =>
     backendRefs.map((reference, at) => {
       const field = `spec.rules[${rule}].backendRefs[${at}]`;
@@ -20,7 +20,7 @@ export function translateTcpRoute(view: View, route: TcpRoute): TranslatedTcpRou
   const [first, second] = backends.filter(({ isUsed }) => isUsed);
   return {
     service: second !== undefined || isProblem(first?.service) ? undefined : first?.service,
-    unsupported: second === undefined ? [] : [unsupported(second.field, 'a TCPRoute can have only one backend with a weight')],
+    unsupported: second === undefined ? [] : [unsupported(second.field, `a ${kind} can have only one backend with a weight`)],
     unresolved: backends.map(({ service }) => service).filter(isProblem),
     hasUsableRule: second === undefined,
   };

@@ -58,7 +58,7 @@ describe('a Gateway', () => {
   it.each([
     [{ addresses: [{ value: '192.0.2.1' }] }, 'UnsupportedAddress spec.addresses'],
     [{ infrastructure: { parametersRef: PARAMETERS } }, 'InvalidParameters spec.infrastructure.parametersRef'],
-    [{ tls: { frontend: {} } }, 'UnsupportedValue spec.tls.frontend'],
+    [{ backendTLS: {} }, 'UnsupportedValue spec.backendTLS'],
   ])('serves nothing with %j, and keeps its Service', (spec, reason) => {
     const own = running().gateway(KEY, [{}], spec);
     expect(own.problemsOf('Gateway', KEY)).toEqual([expect.stringContaining(`Accepted ${reason}`)]);

@@ -1,15 +1,27 @@
 import { isDeepStrictEqual } from 'node:util';
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { KubeObject, ObjectName } from '../api/resources.ts';
+import { keyOf, type KubeObject, type ObjectName } from '../api/resources.ts';
+import { SetIndex } from '../common/set-index.ts';
 import { entryKeyOf } from '../resources/entry-plan.ts';
+import { servicesOfPolicy } from './backend-tls.ts';
+import { backendTargetOf } from './backends.ts';
 import { classOf, DEFAULT_CLASS, defaultClass, isOwnClass } from './classes.ts';
 import { isProblem, Problem } from './conditions.ts';
 import type { WantedEntry } from './entries.ts';
 import { SUPPORTED_FEATURES } from './features.ts';
 import { gatewayEntriesOf } from './gateway-entries.ts';
-import { type CheckedGateway, checkGateways } from './gateways.ts';
+import { allListenersOf, type CheckedGateway, checkGateways } from './gateways.ts';
+import { type Gateway, namespaceOf, ROUTE_KINDS } from './objects.ts';
 import { type CheckedRoute, checkRoutes, groupByListener } from './routes.ts';
-import { classStatusOf, gatewayStatusOf, jwtStatusOf, type Progress, routeStatusOf } from './statuses.ts';
+import {
+  classStatusOf,
+  gatewayStatusOf,
+  jwtStatusOf,
+  listenerSetStatusOf,
+  policyStatusOf,
+  type Progress,
+  routeStatusOf,
+} from './statuses.ts';
 import type { Kinds, View } from './view.ts';
 import { isOwnObject, type Workload, WORKLOAD_KINDS, workloadOf } from './workload.ts';
 
@@ -35,6 +47,7 @@ export function* translate(view: View, now: string): Steps<Plan> {
     ...classWrites(view, now),
     ...jwtWrites(view, now),
     ...(yield* routeWrites(view, routes, now)),
+    ...(yield* policyWrites(view, routes, now)),
     ...(yield* removals(view)),
   ];
   for (const gateway of gateways) {
@@ -46,6 +59,10 @@ export function* translate(view: View, now: string): Steps<Plan> {
     const progress = progressOf(view, gateway.object.metadata, own, isProblem(workload) ? workload : undefined);
     writes.push(...statusWrites('Gateway', gateway.object, gatewayStatusOf(gateway, byListener, progress, now)));
     yield;
+    for (const set of gateway.sets) {
+      writes.push(...statusWrites('ListenerSet', set.object, listenerSetStatusOf(set, gateway, byListener, progress, now)));
+      yield;
+    }
   }
   return { entries, writes };
 }
@@ -74,11 +91,25 @@ function jwtWrites({ objects }: View, now: string): Write[] {
 /** Goes through all routes, because one that has lost its parents still has their statuses. */
 function routeWrites({ objects }: View, routes: readonly CheckedRoute[], now: string): Steps<Write[]> {
   const checked = new Map(routes.map((route) => [route.object.metadata.uid, route]));
-  const all = (['HTTPRoute', 'TCPRoute'] as const).flatMap((kind) => objects[kind].list().map((listed) => ({ kind, listed })));
+  const all = ROUTE_KINDS.flatMap((kind) => objects[kind].list().map((listed) => ({ kind, listed })));
   return flatMapInSteps(all, ({ kind, listed }) => {
     const route = checked.get(listed.metadata.uid);
     const object = route?.object ?? listed;
     return statusWrites(kind, object, routeStatusOf(object, route, now));
+  });
+}
+
+function* policyWrites(view: View, routes: readonly CheckedRoute[], now: string): Steps<Write[]> {
+  const gatewaysByService = new SetIndex<Gateway>();
+  for (const { object, attachments } of routes) {
+    const backends = (object.spec.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
+    for (const { gateway } of attachments.filter(({ refusal }) => refusal === undefined))
+      for (const backend of backends) gatewaysByService.add(keyOf(backendTargetOf(backend, namespaceOf(object))), gateway.object);
+    yield;
+  }
+  return yield* flatMapInSteps(view.objects.BackendTLSPolicy.list(), (policy) => {
+    const gateways = servicesOfPolicy(policy).flatMap(({ name }) => [...gatewaysByService.get(keyOf({ ...policy.metadata, name }))]);
+    return statusWrites('BackendTLSPolicy', policy, policyStatusOf(view, policy, [...new Set(gateways)], now));
   });
 }
 
@@ -101,10 +132,11 @@ function removals(view: View): Steps<Write[]> {
 }
 
 /** Without a workload, the objects that exist stay as they are, so that a mistake in a Gateway does not cost it its address. */
-function planWorkload(view: View, { object: gateway, parameters, listeners, refusal }: CheckedGateway): Workload | Problem | undefined {
+function planWorkload(view: View, checked: CheckedGateway): Workload | Problem | undefined {
+  const { object: gateway, parameters, refusal } = checked;
   // A listener without its certificate has a port, because getting the certificate may need the Gateway's address.
   const byPort = Map.groupBy(
-    listeners.filter((listener) => listener.refusal === undefined),
+    allListenersOf(checked).filter((listener) => listener.refusal === undefined),
     ({ spec }) => spec.port,
   );
   if (refusal !== undefined || byPort.size === 0) return undefined;
@@ -115,7 +147,8 @@ function planWorkload(view: View, { object: gateway, parameters, listeners, refu
     return existing !== undefined && !isOwnObject(settings, existing);
   });
   if (taken !== undefined) return new Problem('Invalid', 'metadata.name', `a ${taken} of this name exists, and is not the Gateway's`);
-  const ports = new Map([...byPort].map(([port, [first]]) => [port, first?.spec.name ?? '']));
+  // The listeners of different sets may have the same name, which two ports cannot.
+  const ports = new Map([...byPort].map(([port, [first]]) => [port, first?.isOfSet === false ? first.spec.name : '']));
   return workloadOf({ settings, serverCaPem, gateway, parameters, ports, running: objects.Deployment.get(gateway.metadata) });
 }
 

@@ -1,4 +1,14 @@
-import type { Deployment, KubeObject, KubeSecret, Namespace, ObjectName, Pod, Service, ServiceAccount } from '../api/resources.ts';
+import type {
+  ConfigMap,
+  Deployment,
+  KubeObject,
+  KubeSecret,
+  Namespace,
+  ObjectName,
+  Pod,
+  Service,
+  ServiceAccount,
+} from '../api/resources.ts';
 import type { Installation } from '../inject/dataplane-container.ts';
 import type { EntryOutcome } from '../resources/entry-keeper.ts';
 import type {
@@ -10,14 +20,18 @@ import type {
   RouteTimeoutFilter,
 } from './consul-objects.ts';
 import type { GatewayEntry } from './entries.ts';
-import type { Gateway, GatewayClass, HttpRoute, ReferenceGrant, TcpRoute } from './objects.ts';
+import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, Route } from './objects.ts';
 
 /** The kinds that the translation reads, with the type of their objects. */
 export interface Kinds {
   readonly GatewayClass: GatewayClass;
   readonly Gateway: Gateway;
+  readonly ListenerSet: ListenerSet;
   readonly HTTPRoute: HttpRoute;
-  readonly TCPRoute: TcpRoute;
+  readonly GRPCRoute: GrpcRoute;
+  readonly TLSRoute: Route;
+  readonly TCPRoute: Route;
+  readonly BackendTLSPolicy: BackendTlsPolicy;
   readonly ReferenceGrant: ReferenceGrant;
   readonly GatewayClassConfig: GatewayClassConfig;
   readonly GatewayPolicy: GatewayPolicy;
@@ -28,6 +42,8 @@ export interface Kinds {
   readonly Namespace: Namespace;
   /** Only those of the type `kubernetes.io/tls`. */
   readonly Secret: KubeSecret;
+  /** Only their key `ca.crt`. */
+  readonly ConfigMap: ConfigMap;
   readonly Service: Service;
   readonly ServiceAccount: ServiceAccount;
   readonly Deployment: Deployment;

@@ -2,20 +2,23 @@ import { runToEnd } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import { type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirtualHost, isSameName } from '@lictor/protocol/internal';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
+import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
+import { backendUpstreamsOf, upstreamNameOf } from './backends.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
 import { LEAF, listenerCertificates } from './certificates.ts';
 import { type Condition, isFailure } from './conditions.ts';
 import { decodeApiGateway, type EdgeEntries } from './entries.ts';
-import { admittedHostnames, completeDomains, createClaims, isServerName, withoutPort } from './hosts.ts';
+import { admittedHostnames, completeDomains, createClaims, withoutPort } from './hosts.ts';
 import { inOrderOfRank, withRedirectPort } from './http-rules.ts';
 import { type GatewayRoute, listRoutes } from './routes.ts';
-import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
+import { byServerName } from './server-names.ts';
+import { sdsSourceOf, tlsParametersOf } from './settings.ts';
 
 /** With `true` under this key of its meta, an api-gateway lets its own service read what it serves, keys included, without `mesh:read`. */
 export const READABLE_BY_GATEWAY = 'readable-by-gateway';
 
-/** The listeners of one port, which agree on protocol and hostname. */
-interface OpenPort extends Pick<BoundListener['config'], 'Port' | 'Protocol' | 'Hostname'> {
+/** The listeners of one port and server name, which agree on protocol and hostname. */
+interface ListenerGroup extends Pick<BoundListener['config'], 'Port' | 'Protocol' | 'Hostname' | 'ServerName' | 'TLS'> {
   readonly listeners: readonly BoundListener[];
   readonly routes: readonly GatewayRoute[];
 }
@@ -29,41 +32,62 @@ export function apiGatewayConfig(entry: ConfigEntry, entries: EdgeEntries): Edge
   const isOwn = ({ Name }: { readonly Name: string }): boolean => isSameName(Name, entry.Name);
   const routes = runToEnd(listRoutes(entries)).filter(({ parents }) => parents.some(isOwn));
   const { gateways, conditions } = runToEnd(bindRoutes([entry], routes, entries.lookUp));
-  const ports = gateways.flatMap(openPortsOf);
-  const services = ports.flatMap((port) => port.routes).flatMap((route) => route.services);
+  const groups = gateways.flatMap(groupsOf);
+  const { BackendCertificate } = gateway;
+  const certificate = BackendCertificate === '' ? undefined : entries.lookUp('inline-certificate', BackendCertificate);
+  const services = groups.flatMap((group) => group.routes).flatMap((route) => route.services);
   const concerns = (condition: Condition): boolean => isFailure(condition) && (condition.Type !== 'Bound' || isOwn(condition.Resource));
   return {
-    Listeners: ports.map((port) => listenerOf(port, gateway)),
-    Upstreams: upstreamsOf(services, gateway.Defaults),
+    Listeners: [...Map.groupBy(groups, ({ Port }) => Port)].flatMap(([port, own]) => portListenerOf(port, own, gateway)),
+    Upstreams: backendUpstreamsOf(services, gateway.Defaults, certificate),
     DnsNames: [],
-    Problems: [...conditions].flatMap(([{ Kind, Name }, all]) => all.filter(concerns).map(({ Message }) => `${Kind}/${Name}: ${Message}`)),
+    Problems: [
+      ...[...conditions].flatMap(([{ Kind, Name }, all]) => all.filter(concerns).map(({ Message }) => `${Kind}/${Name}: ${Message}`)),
+      ...(BackendCertificate && !certificate ? [`BackendCertificate: there is no inline-certificate/${BackendCertificate}`] : []),
+    ],
   };
 }
 
-function openPortsOf(gateway: BoundGateway): readonly OpenPort[] {
-  return [...Map.groupBy(gateway.listeners, ({ config }) => config.Port)].flatMap(([port, listeners]) => {
+function groupsOf(gateway: BoundGateway): readonly ListenerGroup[] {
+  return [...gateway.groups.values()].flatMap((listeners) => {
     const [first] = listeners;
-    const routes = routesAt(port, gateway);
-    return first === undefined || routes.length === 0 || isConflicted(first, gateway) ? [] : { ...first.config, listeners, routes };
+    if (first === undefined) return [];
+    const { config } = first;
+    const routes = isConflicted(first, gateway) ? [] : routesAt(config, gateway);
+    return { ...config, Hostname: config.Hostname || config.ServerName, listeners, routes };
   });
 }
 
-function listenerOf(port: OpenPort, gateway: ApiGateway): EdgeListener {
-  const { Port, Protocol, listeners, routes } = port;
+/** A port opens with its first route, unless it has server names. A listener without routes keeps its name, so that its clients reach no other. */
+function portListenerOf(port: number, groups: readonly ListenerGroup[], gateway: ApiGateway): readonly EdgeListener[] {
+  if (groups.every(({ ServerName, TLS }) => ServerName === '' && TLS.ClientCA === ''))
+    return groups.filter(({ routes }) => routes.length > 0).map((group) => listenerOf(group, gateway));
+  const named = groups.map((group) => ({
+    ...listenerOf(group, gateway, group.Protocol !== 'tcp' || group.TLS.ClientCA !== ''),
+    ServerName: group.ServerName || '*',
+    ...(group.TLS.ClientCA && { ClientCA: group.TLS.ClientCA }),
+  }));
+  return [byServerName(port, named)];
+}
+
+function listenerOf(group: ListenerGroup, gateway: ApiGateway, needsTls = false): EdgeListener {
+  const { Port, Protocol, listeners, routes } = group;
+  const service = Protocol === 'tcp' ? routes[0]?.services[0] : undefined;
   const own = tlsParametersOf(
     listeners.map(({ config: { TLS } }) => ({ ...TLS, TLSMinVersion: TLS.MinVersion, TLSMaxVersion: TLS.MaxVersion })),
   );
-  const certificates = certificatesOf(port, gateway);
-  const hasTls = certificates.length > 0 || gateway.TLS?.Enabled || own.TLSMinVersion || own.TLSMaxVersion || own.CipherSuites.length > 0;
+  const certificates = certificatesOf(group, gateway);
+  const hasTls =
+    needsTls || certificates.length > 0 || gateway.TLS?.Enabled || own.TLSMinVersion || own.TLSMaxVersion || own.CipherSuites.length > 0;
   const MaxRequestHeadersKB = listeners.map(({ config }) => config.MaxRequestHeadersKB ?? 0).find((size) => size > 0);
   return {
     Port,
     Protocol,
     TLS: tlsParametersOf([own, gateway.TLS]),
     Certificates: hasTls && certificates.every(({ ServerNames }) => ServerNames.length > 0) ? [...certificates, LEAF] : certificates,
-    Service: Protocol === 'tcp' ? (routes[0]?.services[0]?.Name ?? '') : '',
-    VirtualHosts: Protocol === 'tcp' ? [] : virtualHostsOf(port, hasTls ? 'https' : 'http'),
-    ...(Protocol !== 'tcp' && namesNoPort(port) && { IgnoresHostPort: true }),
+    Service: service === undefined ? '' : upstreamNameOf(service),
+    VirtualHosts: Protocol === 'tcp' ? [] : virtualHostsOf(group, hasTls ? 'https' : 'http'),
+    ...(Protocol !== 'tcp' && namesNoPort(group) && { IgnoresHostPort: true }),
     ...(MaxRequestHeadersKB && { MaxRequestHeadersKB }),
   };
 }
@@ -72,7 +96,7 @@ function listenerOf(port: OpenPort, gateway: ApiGateway): EdgeListener {
  * Chooses the certificates of a port. For each server name, the order of precedence is: the SDS secret of a route's service, the listener's
  * certificate entries, and the SDS secret of the listener or gateway.
  */
-function certificatesOf({ Hostname, listeners, routes }: OpenPort, gateway: ApiGateway): readonly EdgeCertificate[] {
+function certificatesOf({ Hostname, listeners, routes }: ListenerGroup, gateway: ApiGateway): readonly EdgeCertificate[] {
   const levels = [...listeners.map(({ config }) => config.TLS.SDS), gateway.TLS?.SDS];
   const ofRoutes = routes.flatMap(({ entry: { Name }, services, hostnames }) => {
     const secret = services.find(({ TLS }) => TLS?.SDS?.CertResource)?.TLS?.SDS;
@@ -88,11 +112,11 @@ function certificatesOf({ Hostname, listeners, routes }: OpenPort, gateway: ApiG
   return [...named.filter((each) => !isDefault(each)), ...(defaults.find(({ length }) => length > 0) ?? [])];
 }
 
-function namesNoPort({ Hostname, routes }: OpenPort): boolean {
+function namesNoPort({ Hostname, routes }: ListenerGroup): boolean {
   return [Hostname, ...routes.flatMap(({ hostnames }) => hostnames)].every((host) => withoutPort(host) === host);
 }
 
-function virtualHostsOf({ Port, Hostname, routes }: OpenPort, scheme: string): readonly EdgeVirtualHost[] {
+function virtualHostsOf({ Port, Hostname, routes }: ListenerGroup, scheme: string): readonly EdgeVirtualHost[] {
   const uses = routes.flatMap(({ hostnames, rules }) => admittedHostnames(Hostname, hostnames).map((host) => ({ host, rules })));
   const hosts = [...Map.groupBy(uses, ({ host }) => host)].map(([Name, own]) => ({
     Name,

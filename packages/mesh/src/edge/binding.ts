@@ -1,7 +1,7 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
-import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
+import { type ApiGateway, listenerKey } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
 import { quote } from '../problems.ts';
@@ -21,6 +21,8 @@ export interface BoundListener {
 export interface BoundGateway {
   readonly entry: ConfigEntry;
   readonly listeners: readonly BoundListener[];
+  /** The same listeners by their `listenerKey`. */
+  readonly groups: ReadonlyMap<string, readonly BoundListener[]>;
   readonly acceptance: Condition;
 }
 
@@ -48,24 +50,25 @@ export function* bindRoutes(entries: readonly ConfigEntry[], routes: readonly Ga
   return { gateways, conditions };
 }
 
-/** Returns the routes of all listeners on a port. Listeners that share a port act as one. */
-export function routesAt(port: number, { listeners }: BoundGateway): readonly GatewayRoute[] {
-  return [...new Set(listeners.flatMap(({ config, routes }) => (config.Port === port ? [...routes] : [])))];
+/** Returns the routes of a listener, and of those that act as one with it. */
+export function routesAt(config: BoundListener['config'], { groups }: BoundGateway): readonly GatewayRoute[] {
+  return [...new Set(groups.get(listenerKey(config))?.flatMap(({ routes }) => [...routes]))];
 }
 
 export function isConflicted({ config }: BoundListener, gateway: BoundGateway): boolean {
-  return config.Protocol === 'tcp' && routesAt(config.Port, gateway).length > 1;
+  return config.Protocol === 'tcp' && routesAt(config, gateway).length > 1;
 }
 
 function resolveGateway(entry: ConfigEntry, lookUp: ConfigEntryLookup): BoundGateway {
   const { Listeners, ExtAuthz } = decodeApiGateway(entry);
   const listeners = Listeners.map((config) => resolveListener(config, entry, lookUp));
+  const groups = Map.groupBy(listeners, ({ config }) => listenerKey(config));
   if (ExtAuthz?.Enabled)
-    return { entry, listeners, acceptance: falseCondition('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
+    return { entry, listeners, groups, acceptance: falseCondition('Accepted', 'UnsupportedValue', 'ExtAuthz is not supported') };
   const acceptance = listeners.some(({ resolvedRefs }) => isFailure(resolvedRefs))
     ? falseCondition('Accepted', 'InvalidCertificates', 'gateway references invalid certificates')
     : trueCondition('Accepted', 'Accepted', 'gateway is valid');
-  return { entry, listeners, acceptance };
+  return { entry, listeners, groups, acceptance };
 }
 
 function resolveListener(config: BoundListener['config'], gateway: ConfigEntry, lookUp: ConfigEntryLookup): BoundListener {
@@ -95,7 +98,7 @@ function bind(route: GatewayRoute, acceptance: Condition, parent: ResourceRefere
       section === '' || named.length === 0 ? ` with listener '${section}'` : `: listener ${section} is not a ${route.protocol} listener`;
     return refuse(`${route.entry.Name} to gateway ${name}${why}`);
   }
-  const admitting = fitting.filter(({ config }) => admittedHostnames(config.Hostname, route.hostnames).length > 0);
+  const admitting = fitting.filter(({ config }) => admittedHostnames(config.Hostname || config.ServerName, route.hostnames).length > 0);
   for (const listener of admitting) listener.routes.add(route);
   return admitting.length === 0
     ? refuse(`to gateway ${name}: listener ${fitting[0].config.Name} does not have any hostnames that match the route`)

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { EdgeCertificate } from '@lictor/protocol/internal';
+import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { decodeCertificate, memoised } from './entries.ts';
-import { isServerName } from './hosts.ts';
 
 export const LEAF: EdgeCertificate = { Name: '', ServerNames: [], Source: { Kind: 'leaf' } };
 

@@ -25,6 +25,32 @@ function resolve(gateway: object, ...others: readonly Record<string, unknown>[])
 
 describe('an API gateway', () => {
   it.each([
+    [{ Address: 'db.test' }, 'Address "db.test" must be a host with a port'],
+    [{ Protocol: 'tcp' }, 'Protocol should be http, http2 or grpc'],
+    [{ BackendTLS: { SubjectAltNames: ['db.test'] } }, 'BackendTLS needs a ServerName'],
+    [{ BackendTLS: { ServerName: 'db.test', CA: '/etc/ca.pem' } }, 'CA: it has no PEM certificate'],
+    [{ Percent: 101 }, 'Percent must be from 0 to 100'],
+  ])('refuses a backend with %j', (fields, problem) => {
+    expect(() => parseConfigEntry(route({}, { Filters: { Mirrors: [{ Name: 'api', ...fields }] } }))).toThrow(problem);
+  });
+
+  it.each([
+    [{ ServerName: 'a.*' }, 'must be a DNS name'],
+    [{ ServerName: 'a.test', Hostname: 'a.test' }, 'excludes a Hostname'],
+    [{ ServerName: 'a.test', TLS: { ClientCA: '-----BEGIN CERTIFICATE-----' } }, 'failed to parse certificate'],
+    [{ TLS: { ClientCA: 'another' } }, 'cannot be merged'],
+  ])('refuses a second listener of a port with %j', (fields, problem) => {
+    expect(() => resolve({ Listeners: [WEB, { ...WEB, Name: 'second', ...fields }] })).toThrow(problem);
+  });
+
+  it('gives a proxy that knows no server names and addresses nothing to serve or call', () => {
+    const outside = route({}, { Services: [{ Name: 'api', Address: 'api.test:80' }] });
+    const { Listeners, Upstreams } = resolve({ Listeners: [{ ...WEB, ServerName: 'a.test' }] }, outside);
+    expect(Listeners).toMatchObject([{ Service: '', VirtualHosts: [], ByServerName: [{ Certificates: [{ Source: { Kind: 'leaf' } }] }] }]);
+    expect(Upstreams).toMatchObject([{ Service: expect.stringMatching(/^api~\w+$/) }]);
+  });
+
+  it.each([
     [{ Services: [] }, 'at least one upstream service'],
     [{ Services: [{ Name: 'db' }, ...Services] }, 'route protocol does not match'],
     [{ Services: [{ Name: 'api', Filters: { JWT: { Providers: [{ Name: 'staff' }] } } }] }, 'JWT is not supported'],

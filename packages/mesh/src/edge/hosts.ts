@@ -53,8 +53,3 @@ export function createClaims(): (names: readonly string[]) => string[] {
 export function withoutPort(host: string): string {
   return host.replace(PORT, '');
 }
-
-/** Whether a name is valid in a certificate or as a TLS server name. It may begin with `*.`. */
-export function isServerName(name: string): boolean {
-  return name.length <= 253 && /^(?:\*\.)?(?:[\w-]{1,63}\.)*[\w-]{1,63}$/.test(name);
-}

@@ -3,13 +3,15 @@ import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/p
 import { type EdgeFilters, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
 import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { upstreamNameOf } from './backends.ts';
 import { withCors } from './cors.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 import { SCHEME_PORTS } from './hosts.ts';
 
 export type HttpRouteRule = HttpRoute['Rules'][number];
 type Match = HttpRouteRule['Matches'][number];
-type Filtered = Pick<HttpRouteRule, 'Filters' | 'ResponseFilters'>;
+/** A rule, or one of its services. */
+type Filtered = Pick<HttpRouteRule, 'ResponseFilters'> & { readonly Filters: Omit<HttpRouteRule['Filters'], 'Mirrors'> };
 
 export interface RankedRule {
   readonly rule: EdgeRule;
@@ -24,10 +26,12 @@ const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix:
 /** The rules of a route, one for each of its matches. */
 export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
   return Rules.flatMap((rule) => {
+    const Mirrors = rule.Filters.Mirrors.map((mirror) => ({ Service: upstreamNameOf(mirror), Percent: mirror.Percent ?? 100 }));
     const Backends = rule.Services.map((service) => ({
-      Service: service.Name,
+      Service: upstreamNameOf(service),
       Weight: service.Weight,
       Filters: mergeFilters(filtersOf(rule), filtersOf(service)),
+      ...(Mirrors.length > 0 && { Mirrors }),
     }));
     const action = { Backends, ...redirectOf(rule) };
     return (rule.Matches.length > 0 ? rule.Matches : [EVERY_REQUEST]).flatMap((match) =>

@@ -1,9 +1,10 @@
 import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol';
 import type { EdgeCertificate, EdgeCertificateSource, EdgeConfig, EdgeListener, EdgeVirtualHost } from '@lictor/protocol/internal';
 import type { IngressGateway } from '../config-entry/kinds/ingress-gateway.ts';
+import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { decodeIngressGateway } from './entries.ts';
 import { headerFilters } from './filters.ts';
-import { completeDomains, createClaims, isServerName, withoutPort } from './hosts.ts';
+import { completeDomains, createClaims, withoutPort } from './hosts.ts';
 import { sdsSourceOf, tlsParametersOf, upstreamsOf } from './settings.ts';
 
 export interface IngressPlace {

@@ -2,6 +2,7 @@ import { mapInSteps, type Steps } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
+import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
 import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
 import { type ConfigEntryLookup, protocolOf, readEntry } from '../discovery-chain/entries.ts';
 import { composeRoute } from './compose.ts';
@@ -14,7 +15,8 @@ export interface GatewayRoute {
   readonly entry: ConfigEntry;
   readonly protocol: 'http' | 'tcp';
   readonly parents: readonly ResourceReference[];
-  readonly services: Readonly<TcpRoute['Services']>;
+  /** The services that get requests, or copies of them. */
+  readonly services: readonly (RouteBackend & TcpRoute['Services'][number])[];
   readonly hostnames: readonly string[];
   readonly rules: readonly RankedRule[];
   readonly unsupported: string | undefined;
@@ -30,7 +32,7 @@ const routeOf = memoised((entry: ConfigEntry): GatewayRoute => {
     entry,
     protocol: 'http',
     parents: route.Parents,
-    services: route.Rules.flatMap(({ Services }) => Services),
+    services: route.Rules.flatMap(({ Services, Filters }) => [...Services, ...Filters.Mirrors]),
     hostnames: route.Hostnames,
     rules: rankedRulesOf(route),
     unsupported: findUnsupported(route),
@@ -55,7 +57,7 @@ export function acceptanceOf(route: GatewayRoute, lookUp: ConfigEntryLookup): Co
     return falseCondition('Accepted', 'NoUpstreamServicesTargeted', 'route must target at least one upstream service');
   if (route.unsupported !== undefined) return falseCondition('Accepted', 'UnsupportedValue', route.unsupported);
   if (route.services.some(({ Name }) => Name === '')) return falseCondition('Accepted', 'InvalidDiscoveryChain', 'serviceName is required');
-  return route.services.every(({ Name }) => fitsProtocol(route, protocolOf(lookUp, Name)))
+  return route.services.every(({ Name, Address, Protocol }) => Address !== '' || fitsProtocol(route, Protocol || protocolOf(lookUp, Name)))
     ? trueCondition('Accepted', 'Accepted', 'route is valid')
     : falseCondition('Accepted', 'InvalidDiscoveryChain', 'route protocol does not match targeted service protocol');
 }

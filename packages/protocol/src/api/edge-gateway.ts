@@ -16,8 +16,28 @@ export interface EdgeConfig {
 }
 
 export interface EdgeUpstream {
+  /** The name by which listeners and rules refer to the upstream. With `Backend` no service has it, so an earlier agent calls nothing. */
   readonly Service: string;
   readonly Config: Readonly<Record<string, unknown>>;
+  readonly Backend?: BackendSettings;
+}
+
+/** How an API gateway reaches a service for which a route has an address, a protocol or TLS. */
+export interface BackendSettings {
+  readonly Service: string;
+  /** The host and port of a server outside the mesh. With the empty text the service's instances are called by mutual TLS. */
+  readonly Address: string;
+  /** TLS to the application itself. For a service in the mesh it runs inside of the mutual TLS. */
+  readonly TLS?: BackendTls;
+}
+
+export interface BackendTls {
+  readonly ServerName: string;
+  /** The certificates to trust, as PEM. With the empty text they are those of the machine. */
+  readonly CA: string;
+  /** The DNS names and URIs of which the certificate must have one. Without any it must have `ServerName`. */
+  readonly SubjectAltNames: readonly string[];
+  readonly Client?: { readonly Certificate: string; readonly PrivateKey: string };
 }
 
 export interface EdgeListener {
@@ -34,6 +54,13 @@ export interface EdgeListener {
   readonly MaxRequestHeadersKB?: number;
   /** A host is matched without its port, which a node port or a load balancer makes differ from the listener's. */
   readonly IgnoresHostPort?: boolean;
+  /** Clients must show a certificate that one of these PEM certificates has signed. Only an item of `ByServerName` has this. */
+  readonly ClientCA?: string;
+  /**
+   * The listeners among which the TLS server name of a connection chooses: an exact name, the longest `*.suffix`, or else `*`. One for TCP
+   * without a service closes its connections. The listener that has this list serves nothing itself, and so does an earlier proxy.
+   */
+  readonly ByServerName?: readonly (EdgeListener & { readonly ServerName: string })[];
 }
 
 export interface EdgeTlsParameters {
@@ -67,6 +94,8 @@ export interface EdgeVirtualHost {
   readonly Certificate?: string;
   /** The host's rules. The first one that matches applies. */
   readonly Rules: readonly EdgeRule[];
+  /** The host belongs to another server name than the connection has, so its requests get the status 421. */
+  readonly IsMisdirected?: boolean;
 }
 
 export interface EdgeRule {
@@ -93,6 +122,8 @@ export interface EdgeBackend {
   /** The backend's relative share of the requests, at least 1. */
   readonly Weight: number;
   readonly Filters: EdgeFilters;
+  /** The services that get copies of a share of the requests. */
+  readonly Mirrors?: readonly { readonly Service: string; readonly Percent: number }[];
 }
 
 /** Rewrite, headers, retries and timeouts. After a `PathRegex`, `PrefixRewrite` replaces the whole path. */

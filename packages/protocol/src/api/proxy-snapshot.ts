@@ -2,7 +2,7 @@ import { boolean, type Immutable, type Infer, list, object, optional, string } f
 import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
-import type { EdgeConfig } from './edge-gateway.ts';
+import type { BackendSettings, EdgeConfig } from './edge-gateway.ts';
 import type { GatewayService } from './gateway.ts';
 import type { AuditScope, Intention } from './intention.ts';
 import type { ImportedService, PeerTrustBundle } from './peering.ts';
@@ -153,6 +153,8 @@ export interface UpstreamSnapshot {
   readonly Config: Readonly<Record<string, unknown>>;
   /** The `upstreamId` of the service that gets a copy of requests (`mirror_service` in `Config`, `lictor-mirror-service` in the chain's meta), or empty. */
   readonly Mirror: string;
+  /** Only an API gateway has this. It may contain a private key. */
+  readonly Backend?: BackendSettings;
   /** Why the agent lacks the chain or some endpoints, or empty. */
   readonly Error: string;
 }

@@ -1,10 +1,10 @@
 import { type ExposedPath, exposedPathsOf, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
 import type { Logger } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { dialApplication, formatAddress } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { DEFAULTS } from '../config/types.ts';
 import { ListenerSet } from '../gateway/listener-set.ts';
-import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';

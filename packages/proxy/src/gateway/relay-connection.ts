@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
-import { type CancelDial, relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
-import type { DialDone } from '../inbound/dial-application.ts';
+import { type CancelDial, type DialDone, relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
 import { startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';

@@ -2,11 +2,18 @@ import type { Socket } from 'node:net';
 import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
 import type { Clock, Logger, Random } from '@lictor/protocol';
 import type { HttpHandler } from '@lictor/traffic';
-import type { Admission, AuthenticatedPeer, CancelDial, ClusterName, InboundRules, StreamRegistry } from '@lictor/traffic/internal';
+import type {
+  Admission,
+  AuthenticatedPeer,
+  CancelDial,
+  ClusterName,
+  DialDone,
+  InboundRules,
+  StreamRegistry,
+} from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
-import type { DialDone } from './dial-application.ts';
 
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
 export interface InboundContext {

@@ -1,11 +1,10 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import type { MeshRuntime } from '@lictor/traffic/internal';
+import { dialApplication, formatAddress, type MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';
 import { allowsLanes, maxInboundConnections } from '../config/from-registration.ts';
 import { DEFAULTS, type PublicListenerConfig } from '../config/types.ts';
-import { dialApplication, formatAddress } from '../inbound/dial-application.ts';
 import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
 import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';

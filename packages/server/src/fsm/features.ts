@@ -40,8 +40,8 @@ const FEATURES = {
   'config-entry-replication': 4,
   /** Servers keep large entries of their logs in files beside LevelDB, so no server may need to go back to an earlier version. */
   'entry-files': 5,
-  /** A rule of an http-route can redirect, rewrite the host and have a CORS filter. */
-  'gateway-filters': 5,
+  /** API gateways and their routes have fields that Consul lacks, which `findOwnField` lists. */
+  'gateway-fields': 5,
 } as const;
 
 /** The highest feature level that this version knows. The first release knows none and has level 0. */

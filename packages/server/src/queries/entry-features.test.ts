@@ -17,3 +17,14 @@ it.each([
   await expect(writeAt(4, { ...route, Rules: [{}] })).resolves.toBeDefined();
   await expect(writeAt(5, route)).resolves.toBeDefined();
 });
+
+it.each([
+  ['Mirrors', { Kind: 'http-route', Rules: [{ Filters: { Mirrors: [{ Name: 'next' }] } }] }],
+  ['Protocol', { Kind: 'http-route', Rules: [{ Services: [{ Name: 'web', Protocol: 'http' }] }] }],
+  ['Address', { Kind: 'tcp-route', Services: [{ Name: 'db', Address: 'db.test:5432' }] }],
+  ['BackendTLS', { Kind: 'tcp-route', Services: [{ Name: 'db', BackendTLS: { ServerName: 'db.test' } }] }],
+  ['ServerName', { Kind: 'api-gateway', Listeners: [{ Name: 'db', Port: 443, Protocol: 'tcp', ServerName: 'db.test' }] }],
+])('takes the field %s only once all servers know it', async (name, entry) => {
+  await expect(writeAt(4, { ...entry, Name: 'new' })).rejects.toThrow(`${name} can be used once all servers run`);
+  await expect(writeAt(5, { ...entry, Name: 'new' })).resolves.toBeDefined();
+});

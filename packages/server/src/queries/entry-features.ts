@@ -1,4 +1,4 @@
-import { findOwnFilter, usesAudit } from '@lictor/mesh/internal';
+import { findOwnField, usesAudit } from '@lictor/mesh/internal';
 import { type ConfigEntry, LictorError } from '@lictor/protocol';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
@@ -7,6 +7,6 @@ import { requireAuditFeature } from './audit-mode.ts';
 /** @throws LictorError `rejected` for a config entry that not all servers would understand */
 export function requireFeaturesOf(entry: ConfigEntry, reader: StateReader): void {
   if (usesAudit(entry)) requireAuditFeature(reader);
-  const filter = hasFeature(reader, 'gateway-filters') ? undefined : findOwnFilter(entry);
-  if (filter !== undefined) throw new LictorError('rejected', `${filter} can be used once all servers run a version that has it`);
+  const field = hasFeature(reader, 'gateway-fields') ? undefined : findOwnField(entry);
+  if (field !== undefined) throw new LictorError('rejected', `${field} can be used once all servers run a version that has it`);
 }

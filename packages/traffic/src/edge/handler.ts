@@ -4,8 +4,9 @@ import type { Clock, RouteMatch } from '@lictor/protocol';
 import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
-import { type LocalReply, replyLocally } from '../http/local-reply.ts';
+import { type LocalReply, replyLocally, stack } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
+import { mirrorLayer } from '../outbound/mirror.ts';
 import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
@@ -21,6 +22,8 @@ export interface EdgeHandlerDeps extends EdgeSettings, Omit<HeaderContext, 'cloc
 }
 
 const NO_ROUTE: LocalReply = { status: 404, reason: 'no route matches', flags: 'NR' };
+/** The status tells a client that has reused the connection of another host to open a new one (RFC 9110 section 15.5.20). */
+export const MISDIRECTED: LocalReply = { status: 421, reason: 'misdirected request' };
 const PREFLIGHT: LocalReply = { status: 200, reason: 'preflight answered' };
 const NO_SERVICE: LocalReply = { status: 500, reason: 'the rule has no service', flags: 'NC' };
 
@@ -29,8 +32,9 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
   const filters = edgeFilters(listener, deps);
   const notFound = localReplyHandler(NO_ROUTE, deps);
   const findHost = createHostTable(
-    listener.VirtualHosts.flatMap(({ Domains, Rules }) => {
+    listener.VirtualHosts.flatMap(({ Domains, Rules, IsMisdirected }) => {
       const router = lazily(() => {
+        if (IsMisdirected === true) return localReplyHandler(MISDIRECTED, deps);
         const routes = Rules.map((rule) => ({
           definition: { Match: { HTTP: rule.Match } },
           handler: lazily(() => ruleHandler(rule, deps)),
@@ -58,14 +62,26 @@ function ruleHandler({ Match, Backends, Redirect, Preflight }: EdgeRule, deps: E
     return headerLayer([Preflight], context)?.(answer) ?? answer;
   }
   if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, context));
-  const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
+  const handlers = Backends.map((backend) => backendHandler(Match, backend, context));
   const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
   return (request, response) => (handlers[choose(deps.random.float())] ?? localReplyHandler(NO_SERVICE, deps))(request, response);
 }
 
-function backendHandler(match: RouteMatch, { Service, Filters }: EdgeBackend, deps: EdgeHandlerDeps): HttpHandler {
+function backendHandler(
+  match: RouteMatch,
+  { Service, Filters, Mirrors = [] }: EdgeBackend,
+  deps: EdgeHandlerDeps & HeaderContext,
+): HttpHandler {
+  const { upstreams, clock, random } = deps;
   const id = edgeUpstreamId(Service);
-  return deps.observe(id)(deps.upstreams.rerouted(id, (chain) => chainBehind(match, Filters, chain)));
+  const handlerOf = (service: string): HttpHandler =>
+    upstreams.rerouted(edgeUpstreamId(service), (chain) => chainBehind(match, Filters, chain));
+  const copies = upstreams.get(id)?.copies;
+  const mirrors = Mirrors.flatMap((mirror) => {
+    const handler = handlerOf(mirror.Service);
+    return copies === undefined ? [] : mirrorLayer({ percent: mirror.Percent, target: () => handler, copies }, clock, random);
+  });
+  return deps.observe(id)(stack(mirrors, handlerOf(Service)));
 }
 
 function localReplyHandler(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {

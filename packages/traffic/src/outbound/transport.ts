@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { joinHostPort, messageOf } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh/internal';
@@ -21,7 +22,7 @@ export interface Destination {
   readonly connectTimeoutMs: number;
 }
 
-type DialDone = (outcome: TLSSocket | HttpFailure) => void;
+type DialDone<Connection = TLSSocket> = (outcome: Connection | HttpFailure) => void;
 
 /** How the requests of a cluster reach its hosts. */
 export interface HttpTransport {
@@ -31,9 +32,9 @@ export interface HttpTransport {
 }
 
 /** How upstreams reach their instances. */
-export interface Transport extends HttpTransport {
+export interface Transport<Connection extends Socket = TLSSocket> extends HttpTransport {
   /** Opens a connection and waits for the destination's verdict on it. It calls `done` once, and never synchronously. */
-  dial(destination: Destination, alpn: readonly string[], done: DialDone): void;
+  dial(destination: Destination, alpn: readonly string[], done: DialDone<Connection>): void;
 }
 
 export interface TransportDeps {
@@ -112,11 +113,7 @@ export class TlsTransport implements Transport {
   }
 
   createPool(destination: Destination, protocol: string): HttpPool {
-    const { clock } = this.#deps;
-    const dialHttp1: Dial = (done) => this.dial(destination, ['http/1.1'], done);
-    const dialHttp2: Dial = (done) => this.dial(destination, ['h2'], done);
-    const http2 = (): HttpPool => createHttp2Pool(dialHttp2, { clock, scheme: 'https', maxConcurrentRequests: UNLIMITED });
-    return usesHttp2(protocol) ? http2() : createMixedPool(createHttp1Pool(dialHttp1, { clock }), http2);
+    return createPool(this, destination, protocol, { clock: this.#deps.clock, scheme: 'https' });
   }
 
   close(): void {
@@ -151,6 +148,19 @@ export class TlsTransport implements Transport {
       registry.remove(stream);
     });
   }
+}
+
+/** Creates the pool of HTTP connections that a transport opens to one destination. */
+export function createPool(
+  transport: Transport<Socket>,
+  destination: Destination,
+  protocol: string,
+  { clock, scheme }: { readonly clock: Clock; readonly scheme: 'http' | 'https' },
+): HttpPool {
+  const dialHttp1: Dial = (done) => transport.dial(destination, ['http/1.1'], done);
+  const dialHttp2: Dial = (done) => transport.dial(destination, ['h2'], done);
+  const http2 = (): HttpPool => createHttp2Pool(dialHttp2, { clock, scheme, maxConcurrentRequests: UNLIMITED });
+  return usesHttp2(protocol) ? http2() : createMixedPool(createHttp1Pool(dialHttp1, { clock }), http2);
 }
 
 /** Adds to a refusal which instance has sent it. */

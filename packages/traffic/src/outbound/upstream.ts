@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { readUpstreamSettings } from '@lictor/mesh/internal';
 import { type DiscoveryChain, LictorError } from '@lictor/protocol';
@@ -40,6 +41,8 @@ export interface Upstream {
   status(otherLoad?: OtherLoad): UpstreamStatus;
 }
 
+type OnAttempt = Dialer<Socket>['onAttempt'];
+
 export type ChainEdit = (chain: DiscoveryChain) => DiscoveryChain;
 
 export interface UpstreamStatus {
@@ -48,6 +51,8 @@ export interface UpstreamStatus {
 
 export interface UpstreamDeps extends ClusterDeps, VariableContext {
   readonly transport: Transport;
+  /** Replaces `transport` for the requests and relayed connections of an API gateway's backend. */
+  readonly backend?: Transport<Socket> | undefined;
   /** Finds the `routed` handler of another upstream. */
   readonly mirrorTarget: (upstreamId: string) => HttpHandler | undefined;
 }
@@ -66,9 +71,10 @@ export class ChainUpstream implements Upstream {
    */
   reroute: (edit: ChainEdit) => HttpHandler = () => noChain;
   readonly handle: HttpHandler = (request, response) => this.#handler(request, response);
+  /** Counts the copies of this upstream's requests that are in progress. */
+  readonly copies: Counter;
   readonly #deps: UpstreamDeps;
   readonly #clusters: Clusters;
-  readonly #copies: Counter;
   #handler = noChain;
   #defaultRoute: readonly { readonly cluster: Cluster | undefined; readonly weight: number }[] = [];
   #chooseSplit = weightedChoice([]);
@@ -76,8 +82,8 @@ export class ChainUpstream implements Upstream {
 
   constructor(deps: UpstreamDeps) {
     this.#deps = deps;
-    this.#clusters = new Clusters(deps);
-    this.#copies = deps.counters.open('mirrored');
+    this.#clusters = new Clusters({ ...deps, transport: deps.backend ?? deps.transport });
+    this.copies = deps.counters.open('mirrored');
   }
 
   update(snapshot: UpstreamSnapshot, origin: Origin): void {
@@ -91,7 +97,7 @@ export class ChainUpstream implements Upstream {
     const settings = readUpstreamSettings(snapshot, warn);
     const { disablesDefaultTimeouts } = settings;
     const context = { clock, random, environment, chain, clusters: this.#clusters.byNode, disablesDefaultTimeouts, warn };
-    const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.#copies };
+    const mirror = { percent: settings.mirrorPercent, target: () => mirrorTarget(mirrorId), copies: this.copies };
     this.#clusters.update(snapshot, settings, origin);
     this.protocol = chain.Protocol;
     this.routed = chainHandler(context);
@@ -124,10 +130,19 @@ export class ChainUpstream implements Upstream {
     return dialCluster(this.#defaultRoute[this.#chooseSplit(this.#deps.random.float())]?.cluster, dialer, done);
   }
 
-  connect({ alpn = [], signal }: ConnectOptions = {}, onAttempt?: Dialer<TLSSocket>['onAttempt']): Promise<TLSSocket> {
-    const dialer: Dialer<TLSSocket> = {
+  connect(options: ConnectOptions = {}, onAttempt?: OnAttempt): Promise<TLSSocket> {
+    return this.#connect(this.#deps.transport, options, onAttempt);
+  }
+
+  /** Like `connect`, for a gateway, whose backend may be outside the mesh. */
+  connectBackend(options: ConnectOptions, onAttempt: OnAttempt): Promise<Socket> {
+    return this.#connect<Socket>(this.#deps.backend ?? this.#deps.transport, options, onAttempt);
+  }
+
+  #connect<T extends Socket>(transport: Transport<T>, { alpn = [], signal }: ConnectOptions, onAttempt: OnAttempt): Promise<T> {
+    const dialer: Dialer<T> = {
       dialHost: (host, _timeoutMs, done) =>
-        this.#deps.transport.dial(host, alpn, (outcome) => {
+        transport.dial(host, alpn, (outcome) => {
           if ('kind' in outcome) done({ code: outcome.kind === 'denied' ? REFUSAL.denied : REFUSAL.unavailable, reason: outcome.reason });
           else done({ connection: outcome });
         }),

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';
+import { BackendTransport } from './backend-transport.ts';
 import type { TargetStatus } from './clusters.ts';
 import { noChain } from './layers.ts';
 import { TlsTransport, type TransportDeps } from './transport.ts';
@@ -38,7 +40,9 @@ export class Upstreams {
     const former = this.#snapshot;
     this.#snapshot = snapshot;
     for (const [id, upstream] of this.#byId) {
-      if (Object.hasOwn(snapshot.Upstreams, id)) continue;
+      // A backend whose TLS has changed needs new connections, and so a new upstream.
+      if (Object.hasOwn(snapshot.Upstreams, id) && isDeepStrictEqual(snapshot.Upstreams[id]?.Backend, former?.Upstreams[id]?.Backend))
+        continue;
       this.#byId.delete(id);
       upstream.drain();
     }
@@ -97,13 +101,13 @@ export class Upstreams {
   }
 
   #apply(id: string, snapshot: OutboundSnapshot): ChainUpstream {
-    const upstream = this.#byId.get(id) ?? this.#add(id);
+    const upstream = this.#byId.get(id) ?? this.#add(id, snapshot.Upstreams[id]!);
     upstream.update(snapshot.Upstreams[id]!, snapshot);
     if (this.#isDraining) upstream.drain();
     return upstream;
   }
 
-  #add(id: string): ChainUpstream {
+  #add(id: string, { Backend }: UpstreamSnapshot): ChainUpstream {
     const { clock, random, logger, environment, counters = OWN_COUNTERS } = this.#deps;
     const upstream = new ChainUpstream({
       clock,
@@ -111,6 +115,7 @@ export class Upstreams {
       environment,
       logger: logger.with({ upstream: id }),
       transport: this.transport,
+      backend: Backend && new BackendTransport(Backend, this.transport, clock),
       counters: counters.within(`upstream ${id}`),
       mirrorTarget: (other) => this.get(other)?.routed,
     });

@@ -33,6 +33,8 @@ export class ClusterNames {
 
   #sharedName(id: string, upstream: UpstreamSnapshot, target: ChainTarget): string {
     const { Roots, Registration } = this.#snapshot;
+    // A backend outside the mesh may have the name of a service, or of another such backend.
+    if (upstream.Backend?.Address) return `external~${id.slice(id.lastIndexOf('~') + 1)}~${targetName(upstream, target)}`;
     if (id.startsWith('query/')) return `${target.Service}.default.${target.Datacenter}.query.${Roots.TrustDomain}`;
     const prefix = Registration?.Kind === 'mesh-gateway' ? 'exported' : upstream.Chain.CustomizationHash;
     return `${prefix === undefined ? '' : `${prefix}~`}${targetName(upstream, target)}`;

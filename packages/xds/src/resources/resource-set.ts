@@ -17,6 +17,8 @@ export class ResourceSet {
   readonly ads: ProtoMessage<'envoy.config.core.v3.ConfigSource'>;
   /** Whether the filters that carry intentions are resources of their own. */
   readonly discoversFilters: boolean;
+  /** Returns the CAs that verify servers on the internet, as PEM. */
+  readonly publicRoots: () => readonly string[];
   readonly clusterNames: ClusterNames;
   readonly #warnings = new Set<string>();
   readonly #byKind: { readonly [Kind in ResourceKind]: Map<string, Resource<Kind>> } = {
@@ -28,13 +30,14 @@ export class ResourceSet {
     filters: new Map(),
   };
 
-  constructor(snapshot: ProxySnapshot, discoversFilters = false) {
+  constructor(snapshot: ProxySnapshot, discoversFilters = false, publicRoots = (): readonly string[] => []) {
     if (snapshot.Registration === null) throw new Error('Envoy needs a registered proxy');
     this.snapshot = snapshot;
     this.registration = snapshot.Registration;
     this.mesh = snapshot.Mesh === null ? NO_MESH_ENTRY : decode(meshSchema, snapshot.Mesh);
     this.config = new OpaqueConfig(snapshot.Inbound.Config, this.warn);
     this.discoversFilters = discoversFilters;
+    this.publicRoots = publicRoots;
     this.clusterNames = new ClusterNames(snapshot);
     this.ads = { ads: {}, resource_api_version: 'V3', initial_fetch_timeout: maybeDuration(this.config.count('xds_fetch_timeout_ms')) };
   }

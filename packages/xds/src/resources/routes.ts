@@ -52,12 +52,10 @@ function timeoutsOf({ settings }: EnvoyUpstream, requestMs = 0, idleMs = 0): Rou
 
 function actionOf(upstream: EnvoyUpstream, nodeName: string): RouteAction {
   const node = upstream.chain.Nodes[nodeName]!;
-  const mirror = upstream.mirror?.addCluster();
+  const { mirror, settings } = upstream;
   const common: RouteAction = {
     hash_policy: node.Type === 'router' ? undefined : hashPolicies(node.LoadBalancer),
-    ...(mirror !== undefined && {
-      request_mirror_policies: [{ cluster: mirror, runtime_fraction: { default_value: fractionOf(upstream.settings.mirrorPercent) } }],
-    }),
+    ...(mirror && { request_mirror_policies: mirrorPolicies(mirror, settings.mirrorPercent) }),
   };
   if (node.Type !== 'splitter') return { cluster: upstream.addCluster(nodeName), ...common };
   const clusters = node.Splits.map(({ Definition, Weight = 0, NextNode }) => ({
@@ -66,6 +64,10 @@ function actionOf(upstream: EnvoyUpstream, nodeName: string): RouteAction {
     ...headerEdits(Definition, upstream.warn),
   }));
   return { weighted_clusters: { clusters }, ...common };
+}
+
+export function mirrorPolicies(mirror: EnvoyUpstream | undefined, percent: number): NonNullable<RouteAction['request_mirror_policies']> {
+  return mirror === undefined ? [] : [{ cluster: mirror.addCluster(), runtime_fraction: { default_value: fractionOf(percent) } }];
 }
 
 export function routeMatch(match: RouteMatch = {}): NonNullable<Route['match']> {

@@ -1,9 +1,10 @@
 import { isHttpLike, meshGatewayUri, usesHttp2 } from '@lictor/mesh/internal';
 import type { ImportedService, IssuedCert, PeerTrustBundle } from '@lictor/protocol';
-import type { InboundSnapshot } from '@lictor/protocol/internal';
+import type { BackendTls, InboundSnapshot } from '@lictor/protocol/internal';
 import { namedConfig, type ProtoMessage, type TransportSocket } from '../proto/index.ts';
 import { admittedCallers } from './rbac/handshake.ts';
 import type { ResourceSet } from './resource-set.ts';
+import { envoyServerIdentity } from './server-identity.ts';
 
 type TlsParameters = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.TlsParameters'>;
 type CommonTls = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.CommonTlsContext'>;
@@ -26,6 +27,12 @@ export const TLS_INSPECTOR = namedConfig(
   'envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector',
   {},
 );
+/** A resumed session would not show its certificate again (CVE-2022-21654). */
+export const CLIENT_CERTIFICATES = {
+  require_client_certificate: true,
+  disable_stateless_session_resumption: true,
+  disable_stateful_session_resumption: true,
+};
 
 /** Mutual TLS to an instance that has to prove one of the SPIFFE IDs. Without any, Envoy would accept every service. */
 export function outboundTls(
@@ -49,6 +56,27 @@ export function importTls(
   return outboundTls(set, SNI, [meshGatewayUri(TrustDomain, Datacenter), ...services], () =>
     addTrustedRoots(set, `roots:${TrustDomain}`, RootPEMs),
   );
+}
+
+/** TLS from an API gateway to a server outside the mesh. */
+export function backendTls(set: ResourceSet, { ServerName, CA, SubjectAltNames, Client }: BackendTls, protocol: string): TransportSocket {
+  const matchOf = (name: string) =>
+    name.includes('://')
+      ? ({ san_type: 'URI', matcher: { exact: name } } as const)
+      : envoyServerIdentity(name).match_typed_subject_alt_names[0];
+  const own = Client && addCertificate(set, 'backend-certificate', { CertPEM: Client.Certificate, PrivateKeyPEM: Client.PrivateKey });
+  return namedConfig('tls', UPSTREAM_TLS, {
+    sni: envoyServerIdentity(ServerName).sni,
+    common_tls_context: {
+      tls_params: tlsParameters(),
+      alpn_protocols: alpnOf(protocol)?.slice(0, 1),
+      tls_certificate_sds_secret_configs: own && [own],
+      validation_context: {
+        trusted_ca: inlinePems(CA === '' ? set.publicRoots() : [CA]),
+        match_typed_subject_alt_names: (SubjectAltNames.length > 0 ? SubjectAltNames : [ServerName]).map(matchOf),
+      },
+    },
+  });
 }
 
 /** Mutual TLS from the mesh, and for TCP from the service's peers. An HTTP service accepts every member, so that a denied request gets an answer. */
@@ -76,10 +104,7 @@ function downstreamTls(
 ): TransportSocket {
   return namedConfig('tls', DOWNSTREAM_TLS, {
     common_tls_context: { ...mutualTls(set, leaf, set.mesh.TLS?.Incoming, members, addRoots), alpn_protocols: alpnOf(protocol) },
-    require_client_certificate: true,
-    // A resumed session would not show its certificate again (CVE-2022-21654).
-    disable_stateless_session_resumption: true,
-    disable_stateful_session_resumption: true,
+    ...CLIENT_CERTIFICATES,
   });
 }
 

@@ -30,7 +30,7 @@ import {
 } from './clusters.ts';
 import { readEscapeHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
-import { importTls, outboundTls } from './tls.ts';
+import { backendTls, importTls, outboundTls } from './tls.ts';
 
 /** One upstream of a snapshot, with the names and the clusters that it has in Envoy. */
 export class EnvoyUpstream {
@@ -151,7 +151,9 @@ export class EnvoyUpstream {
     return this.#set.clusterNames.of(this.#id, this.#snapshot, target);
   }
 
-  #tlsOf(target: ChainTarget): TransportSocket {
+  #tlsOf(target: ChainTarget): TransportSocket | undefined {
+    const { Backend } = this.#snapshot;
+    if (Backend?.Address) return Backend.TLS && backendTls(this.#set, Backend.TLS, this.chain.Protocol);
     const imported = this.#snapshot.Imports?.[target.ID];
     if (imported !== undefined) return importTls(this.#set, imported);
     const identityOf = ({ Service, Datacenter = '' }: ChainTarget | MeshEndpoint): string =>

@@ -2,13 +2,13 @@ import { runToEnd } from '@lictor/base';
 import { parseConfigEntry } from '@lictor/mesh';
 import { apiGatewayConfig, compileRouteMatch, createHostTable } from '@lictor/mesh/internal';
 import type { ConfigEntry } from '@lictor/protocol';
-import type { EdgeConfig, EdgeRule } from '@lictor/protocol/internal';
+import type { EdgeConfig, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { type EndpointSlice, keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
 import type { Settings } from '../../common/settings.ts';
 import { PodSelection } from '../../pods/selection.ts';
 import type { EntryOutcome } from '../../resources/entry-keeper.ts';
 import { settingsWith } from '../../testing/settings.ts';
-import type { Conditions, GatewayStatus, RouteStatus } from '../objects.ts';
+import type { Conditions, GatewayStatus, PolicyStatus, RouteKind, RouteStatus } from '../objects.ts';
 import { type Plan, translate } from '../translate.ts';
 import type { Kinds, Objects, View } from '../view.ts';
 
@@ -61,7 +61,7 @@ export class World {
     return this.add('Gateway', key, { spec: { gatewayClassName: 'consul', listeners: complete, ...spec } });
   }
 
-  route(key: string, rules: readonly object[], spec: object = {}, kind: 'HTTPRoute' | 'TCPRoute' = 'HTTPRoute'): this {
+  route(key: string, rules: readonly object[], spec: object = {}, kind: RouteKind = 'HTTPRoute'): this {
     return this.add(kind, key, { spec: { parentRefs: [{ name: 'edge' }], rules, ...spec } });
   }
 
@@ -90,14 +90,14 @@ export class World {
     return this;
   }
 
-  statusOf(kind: keyof Kinds, key: string): GatewayStatus & RouteStatus {
+  statusOf(kind: keyof Kinds, key: string): GatewayStatus & RouteStatus & PolicyStatus {
     return (this.settle().get(kind, key) as { readonly status?: GatewayStatus & RouteStatus }).status ?? {};
   }
 
   /** Returns what is wrong with an object, with its listeners and with its parents, each as `TYPE REASON MESSAGE`. */
   problemsOf(kind: keyof Kinds, key: string): string[] {
     const status = this.statusOf(kind, key);
-    const all: readonly Conditions[] = [status, ...(status.listeners ?? []), ...(status.parents ?? [])];
+    const all: readonly Conditions[] = [status, ...(status.listeners ?? []), ...(status.parents ?? []), ...(status.ancestors ?? [])];
     return all
       .flatMap(({ conditions = [] }) => conditions)
       .filter(({ type, reason }) => type !== 'Programmed' && reason !== type && reason !== 'NoConflicts')
@@ -115,8 +115,13 @@ export class World {
     return own && apiGatewayConfig(own, { lookUp, list: (kind) => entries.filter(({ Kind }) => Kind === kind) });
   }
 
+  listenerFor(port: number, serverName: string): EdgeListener | undefined {
+    const listener = this.served()?.Listeners.find(({ Port }) => Port === port);
+    return listener?.ByServerName ? createHostTable(listener.ByServerName.map((each) => [each.ServerName, each]))(serverName) : listener;
+  }
+
   ruleFor(target: string, { port = 80, host = 'example.org', method = 'GET', headers = {} }: TestRequest = {}): EdgeRule | undefined {
-    const hosts = this.served()?.Listeners.find(({ Port }) => Port === port)?.VirtualHosts ?? [];
+    const hosts = this.listenerFor(port, host)?.VirtualHosts ?? [];
     const rules = createHostTable(hosts.flatMap(({ Domains, Rules }) => Domains.map((domain) => [domain, Rules] as const)))(host);
     const { pathname: path, search: query } = new URL(target, 'http://any');
     const lines = new Map(Object.entries({ host, ...headers }).map(([name, value]) => [name, [value]]));

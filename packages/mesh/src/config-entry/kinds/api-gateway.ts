@@ -2,10 +2,11 @@ import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
 import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
+import { findCaProblem } from './certificates.ts';
 import { gatewayJwt } from './common.ts';
 import { validateMeta } from './meta.ts';
 import { resourceReference, status } from './resource-reference.ts';
-import { gatewayTls, sds, validateTlsParameters } from './tls-parameters.ts';
+import { gatewayTls, isServerName, sds, validateTlsParameters } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';
 
 /** The JWT settings of a listener are an Enterprise feature, so only empty ones are accepted. */
@@ -13,11 +14,13 @@ const listenerPolicy = toggle(object({ JWT: toggle(gatewayJwt) }));
 const listener = object({
   Name: kept(string()),
   Hostname: kept(string()),
+  ServerName: string(),
   Port: kept(port()),
   Protocol: kept(string()),
   TLS: object({
     Certificates: kept(list(resourceReference)),
     SDS: toggle(sds),
+    ClientCA: string(),
     MaxVersion: kept(string()),
     MinVersion: kept(string()),
     CipherSuites: kept(list(string())),
@@ -27,13 +30,14 @@ const listener = object({
   Default: listenerPolicy,
 });
 
-/** `TLS`, `SDS`, `Defaults`, `ExtAuthz` and `MaxRequestHeadersKB` exist since Consul 2.x. */
+/** `TLS`, `SDS`, `Defaults`, `ExtAuthz` and `MaxRequestHeadersKB` exist since Consul 2.x, and `edge/own-fields.ts` lists what it lacks. */
 export const apiGatewaySchema = object({
   ...commonFields,
   TLS: pointer(gatewayTls),
   Listeners: kept(list(listener)),
   Defaults: pointer(gatewayLimits),
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
+  BackendCertificate: string(),
   Status: status,
 });
 export type ApiGateway = schema.Infer<typeof apiGatewaySchema>;
@@ -50,6 +54,7 @@ export const apiGateway = defineKind<ApiGateway>({
   normalise: (entry) => {
     entry.Status = { Conditions: [] };
     for (const listener of entry.Listeners) {
+      listener.ServerName = listener.ServerName.toLowerCase();
       listener.Protocol = listener.Protocol.toLowerCase();
       for (const certificate of listener.TLS.Certificates) if (certificate.Kind === '') certificate.Kind = 'inline-certificate';
     }
@@ -68,6 +73,11 @@ export const apiGateway = defineKind<ApiGateway>({
   },
 });
 
+/** Listeners with the same key get the same connections, and so act as one. */
+export function listenerKey({ Port, ServerName }: Listener): string {
+  return `${Port} ${ServerName}`;
+}
+
 function validateNames(listeners: readonly Listener[]): void {
   const seen = new Set<string>();
   for (const { Name: name } of listeners) {
@@ -80,13 +90,13 @@ function validateNames(listeners: readonly Listener[]): void {
 }
 
 function validateSharedPorts(listeners: readonly Listener[]): void {
-  const byPort = new Map<number, Listener>();
+  const byPort = new Map<string, Listener>();
   for (const listener of listeners) {
-    const other = byPort.get(listener.Port);
-    if (other !== undefined && (other.Hostname !== listener.Hostname || other.Protocol !== listener.Protocol)) {
+    const other = byPort.get(listenerKey(listener)) ?? listener;
+    if (other.Hostname !== listener.Hostname || other.Protocol !== listener.Protocol || other.TLS.ClientCA !== listener.TLS.ClientCA) {
       throw rejected(`listeners ${quote(other.Name)} and ${quote(listener.Name)} cannot be merged`);
     }
-    byPort.set(listener.Port, listener);
+    byPort.set(listenerKey(listener), listener);
   }
 }
 
@@ -110,6 +120,10 @@ function validateListener(listener: Listener): void {
   if (listener.Hostname.replace(/^\*\./, '').includes('*')) {
     throw rejected(`host ${quote(listener.Hostname)} is not valid, a wildcard specifier is only allowed as the left-most label`);
   }
+  if (listener.ServerName !== '' && (listener.Hostname !== '' || !isServerName(listener.ServerName)))
+    throw rejected(`ServerName of listener ${quote(listener.Name)} must be a DNS name, which may begin with "*.", and excludes a Hostname`);
+  const caProblem = listener.TLS.ClientCA === '' ? undefined : findCaProblem(listener.TLS.ClientCA);
+  if (caProblem !== undefined) throw rejected(`TLS.ClientCA of listener ${quote(listener.Name)}: ${caProblem}`);
   for (const certificate of listener.TLS.Certificates) {
     if (!CERTIFICATE_KINDS.includes(certificate.Kind)) {
       throw rejected(`unsupported certificate kind: ${quote(certificate.Kind)}, must be 'file-system-certificate' or 'inline-certificate'`);

@@ -32,6 +32,18 @@ export const fileSystemCertificate = defineKind<CertificateEntry>({
   validate: (entry) => validateMeta(entry.Meta),
 });
 
+/** Returns why a text is no bundle of PEM certificates. */
+export function findCaProblem(bundle: string): string | undefined {
+  // The header is found by splitting, because a pattern for whole blocks takes quadratic time on a text that repeats it.
+  const blocks = bundle.split(/(?=-----BEGIN )/).filter((block) => block.startsWith('-----BEGIN '));
+  try {
+    for (const block of blocks) parseCertificate(block);
+  } catch (error) {
+    return messageOf(error);
+  }
+  return blocks.length === 0 ? 'it has no PEM certificate' : undefined;
+}
+
 function parseKey(pem: string): KeyObject {
   if (!PEM.test(pem)) throw rejected('failed to parse private key PEM');
   let key: KeyObject;

@@ -1,8 +1,9 @@
-import { type ConfigEntry, decode, type schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
 import {
   boolean,
   commonFields,
+  float,
   integer,
   kept,
   list,
@@ -18,6 +19,7 @@ import { defineKind } from '../kind.ts';
 import { gatewayJwt } from './common.ts';
 import { isDomainName, isHttpMethod, validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
+import { backendFields, validateBackend } from './route-backend.ts';
 import { gatewayServiceTls } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';
 
@@ -46,7 +48,7 @@ const filterFields = {
   ExtAuthz: pointer(object({ Enabled: kept(boolean()) })),
 };
 const filters = object(filterFields);
-/** Consul has no redirects, no CORS and no `Hostname` in a rewrite. */
+/** Consul has no redirects, no CORS, no mirrors and no `Hostname` in a rewrite. */
 const redirect = object({ Scheme: string(), Hostname: string(), Port: integer(), Path: string(), StatusCode: integer() });
 const cors = object({
   AllowOrigins: list(string()),
@@ -56,11 +58,13 @@ const cors = object({
   AllowCredentials: boolean(),
   MaxAge: integer(),
 });
+const mirror = object({ ...backendFields, Protocol: string(), Percent: pointer(float()) });
 const responseFilters = object({ Headers: headerFilters });
 const queryMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()) });
 const headerMatch = object({ Match: kept(string()), Name: kept(string()), Value: kept(string()), Invert: boolean() });
 const service = object({
-  Name: kept(string()),
+  ...backendFields,
+  Protocol: string(),
   Weight: kept(integer()),
   Filters: filters,
   ResponseFilters: responseFilters,
@@ -74,7 +78,7 @@ export const httpRouteSchema = object({
   Rules: kept(
     list(
       object({
-        Filters: object({ ...filterFields, Redirect: toggle(redirect), CORS: toggle(cors) }),
+        Filters: object({ ...filterFields, Redirect: toggle(redirect), CORS: toggle(cors), Mirrors: list(mirror) }),
         ResponseFilters: responseFilters,
         Matches: kept(
           list(
@@ -105,6 +109,7 @@ export const REDIRECT_PATH = /^(?:\/[!"$->@-~]*)?$/;
 export const CORS_ORIGIN = /^(?:\*|(https?):\/\/(\*|(?:\*\.)?[\w.-]{1,253})(?::(\d{1,5}))?)$/;
 const CORS_NAME = /^(?:\*|[\w.-]{1,256})$/;
 const MAX_CORS_ITEMS = 64;
+const MAX_MIRRORS = 16;
 const HOSTNAME = /^[\w.-]{0,253}$/;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
@@ -127,6 +132,8 @@ export const httpRoute = defineKind<HttpRoute>({
     entry.Rules.forEach((rule, index) => {
       if (rule.Filters.JWT !== undefined) throw rejected('http-route jwt filters are a consul enterprise feature');
       rule.Services.forEach((item, position) => validateGatewayLimits(item.Limits, `Rule[${index}], Services[${position}], Limits: `));
+      rule.Services.forEach((item, position) => validateBackend(item, `Rule[${index}], Services[${position}]`));
+      validateMirrors(rule, `Rule[${index}], Mirrors`);
       validateRedirect(rule, `Rule[${index}], Redirect`);
       const problem = [rule, ...rule.Services].map(findOwnFilterProblem).find(Boolean);
       if (problem !== undefined) throw rejected(`Rule[${index}], ${problem}`);
@@ -143,17 +150,12 @@ function normaliseRule(rule: Rule): void {
   for (const service of rule.Services) if (service.Weight <= 0) service.Weight = 1;
 }
 
-/** Returns the name of a filter in an entry that Consul and Lictor 0.2 do not know. */
-export function findOwnFilter(entry: ConfigEntry): string | undefined {
-  const rules = entry.Kind === 'http-route' ? decode(httpRouteSchema, entry).Rules : [];
-  if (rules.some(({ Filters }) => Filters.Redirect)) return 'Redirect';
-  if (rules.some(({ Filters }) => Filters.CORS)) return 'CORS';
-  const filtered = rules.flatMap((rule) => [rule, ...rule.Services]);
-  return filtered.some(({ Filters }) => Filters.URLRewrite?.Hostname) ? 'the Hostname of URLRewrite' : undefined;
-}
-
 /** Checks a rewritten hostname and a CORS filter, whose texts go into headers and regular expressions. */
-export function findOwnFilterProblem({ Filters: { URLRewrite, CORS } }: Pick<Rule, 'Filters'>): string | undefined {
+export function findOwnFilterProblem({
+  Filters: { URLRewrite, CORS },
+}: {
+  readonly Filters: Partial<Rule['Filters']>;
+}): string | undefined {
   const { Hostname = '' } = URLRewrite ?? {};
   if (!HOSTNAME.test(Hostname)) return `URLRewrite, Hostname ${quote(Hostname)} must be a DNS hostname without a port`;
   if (CORS === undefined) return undefined;
@@ -165,6 +167,15 @@ export function findOwnFilterProblem({ Filters: { URLRewrite, CORS } }: Pick<Rul
     if (wrong !== undefined) return `CORS, ${field}, ${quote(wrong)} must be * or ${form}`;
   }
   return CORS.MaxAge < 0 ? 'CORS, MaxAge must not be negative' : undefined;
+}
+
+function validateMirrors({ Filters: { Mirrors } }: Rule, where: string): void {
+  if (Mirrors.length > MAX_MIRRORS) throw rejected(`${where} can have at most ${MAX_MIRRORS} items`);
+  for (const [position, item] of Mirrors.entries()) {
+    validateBackend(item, `${where}[${position}]`);
+    const { Percent = 100 } = item;
+    if (!(Percent >= 0 && Percent <= 100)) throw rejected(`${where}[${position}], Percent must be from 0 to 100`);
+  }
 }
 
 function validateRedirect({ Filters: { Redirect, URLRewrite }, Services }: Rule, where: string): void {

@@ -1,9 +1,10 @@
 import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
-import { commonFields, kept, list, object, pointer, string } from '../../fields.ts';
+import { commonFields, kept, list, object, pointer } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
+import { backendFields, validateBackend } from './route-backend.ts';
 import { gatewayServiceTls } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';
 
@@ -11,7 +12,7 @@ export const tcpRouteSchema = object({
   ...commonFields,
   Parents: kept(list(resourceReference)),
   // `TLS` and `Limits` exist since Consul 2.x.
-  Services: kept(list(object({ Name: kept(string()), TLS: pointer(gatewayServiceTls), Limits: pointer(gatewayLimits) }))),
+  Services: kept(list(object({ ...backendFields, TLS: pointer(gatewayServiceTls), Limits: pointer(gatewayLimits) }))),
   Status: status,
 });
 export type TcpRoute = schema.Infer<typeof tcpRouteSchema>;
@@ -26,6 +27,7 @@ export const tcpRoute = defineKind<TcpRoute>({
   validate: (entry) => {
     if (entry.Services.length > 1) throw rejected('tcp-route currently only supports one service');
     for (const service of entry.Services) validateGatewayLimits(service.Limits, `Services[${quote(service.Name)}].Limits: `);
+    for (const service of entry.Services) validateBackend(service, `Services[${quote(service.Name)}]`);
     validateParents(entry.Parents);
     validateMeta(entry.Meta);
   },

@@ -54,3 +54,8 @@ export function validateTlsParameters(minVersion: string, maxVersion: string, ci
   const unknown = cipherSuites.find((suite) => !SUITES.includes(suite));
   if (unknown !== undefined) throw rejected(`${prefix}unsupported Envoy cipher suite: ${unknown}`);
 }
+
+/** Whether a name is valid in a certificate or as a TLS server name. It may begin with `*.`. */
+export function isServerName(name: string): boolean {
+  return name.length <= 253 && /^(?:\*\.)?(?:[\w-]{1,63}\.)*[\w-]{1,63}$/.test(name);
+}

@@ -1,10 +1,11 @@
 import { messageOf } from '@lictor/base';
-import type { EdgeListener, GatewayAddress, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import type { GatewayAddress, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
 import { proxyState } from '../../observe/status.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan, ListenerPlan } from '../gateway.ts';
-import { EdgePort } from './edge-port.ts';
+import { EdgePort, revisionOf } from './edge-port.ts';
+import { SniPort } from './sni-port.ts';
 
 const READINESS_IDLE_TIMEOUT_MS = 30_000;
 const ANONYMOUS_CALLER = { host: '', port: 0, peer: undefined };
@@ -15,7 +16,7 @@ export class EdgeGateway implements Gateway {
   /**
    * The handler of each listener, keyed by the listener's revision. A listener keeps its handler for as long as its revision is unchanged.
    */
-  #ports = new Map<string, EdgePort>();
+  #ports = new Map<string, EdgePort | SniPort>();
   #planned: { readonly inputs: readonly unknown[]; readonly plan: GatewayPlan } | undefined;
 
   constructor(context: ServiceContext) {
@@ -45,7 +46,8 @@ export class EdgeGateway implements Gateway {
     this.#ports = new Map();
     const listeners = Edge.Listeners.flatMap((listener): ListenerPlan[] => {
       const revision = revisionOf(listener);
-      const port = former.get(revision) ?? new EdgePort(this.#context, listener.Port);
+      const port =
+        former.get(revision) ?? (listener.ByServerName ? new SniPort(this.#context) : new EdgePort(this.#context, listener.Port));
       try {
         port.update(listener, Edge.Leaf, snapshot, (problem) => void problems.add(problem));
       } catch (error) {
@@ -60,14 +62,6 @@ export class EdgeGateway implements Gateway {
     const ready = snapshot.Registration?.Kind === 'ingress-gateway' ? readinessListeners(unusedAddresses, this.#context) : [];
     return { listeners: [...listeners, ...ready], problems: [...problems] };
   }
-}
-
-/**
- * Encodes the listener settings that cannot be applied to an open connection, so that a change of them drains it. In particular, a
- * plaintext connection must not reach the routes of a listener that now requires TLS.
- */
-function revisionOf({ Port, Service, TLS, Certificates }: EdgeListener): string {
-  return JSON.stringify([Port, Service, Certificates.length > 0 && TLS]);
 }
 
 /**

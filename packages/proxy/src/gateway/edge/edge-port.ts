@@ -3,9 +3,8 @@ import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } fro
 import type { IssuedCert } from '@lictor/protocol';
 import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
 import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { type CancelDial, createEdgeHandler, MAX_HEADER_BYTES, TlsAcceptor } from '@lictor/traffic/internal';
+import { type CancelDial, createEdgeHandler, type DialDone, MAX_HEADER_BYTES, MISDIRECTED, TlsAcceptor } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
-import type { DialDone } from '../../inbound/dial-application.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { CountedStream } from '../../observe/stream-metrics.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
@@ -13,8 +12,15 @@ import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 import { relayConnection } from '../relay-connection.ts';
 import { ListenerTls } from './listener-tls.ts';
 
-/** Answers 421, which tells a client that reused the connection of another host to open a new one (RFC 9110 section 15.5.20). */
-const misdirected: HttpHandler = (request, response) => replyLocally(request, response, { status: 421, reason: 'misdirected request' });
+const misdirected: HttpHandler = (request, response) => replyLocally(request, response, MISDIRECTED);
+
+/**
+ * Encodes the listener settings that cannot be applied to an open connection, so that a change of them drains it. In particular, a
+ * plaintext connection must not reach the routes of a listener that now requires TLS.
+ */
+export function revisionOf({ Port, Service, TLS, Certificates, ClientCA, ByServerName }: EdgeListener): string {
+  return JSON.stringify([Port, Service, Certificates.length > 0 && TLS, ClientCA, ByServerName !== undefined]);
+}
 
 /** Serves one listener of an ingress or API gateway. Updates also apply to new requests on connections that are already open. */
 export class EdgePort {
@@ -110,7 +116,9 @@ export class EdgePort {
     const cancelled = new AbortController();
     const { signal } = cancelled;
     const upstream = this.#context.upstreams.get(edgeUpstreamId(this.#service));
-    (upstream?.connect({ signal }, (name) => counted.attempt(name)) ?? Promise.reject(new Error('the service is no longer exposed'))).then(
+    (
+      upstream?.connectBackend({ signal }, (name) => counted.attempt(name)) ?? Promise.reject(new Error('the service is no longer exposed'))
+    ).then(
       (socket) => onDialed(undefined, socket.pause()),
       (error: Error) => signal.aborted || onDialed(error, undefined),
     );

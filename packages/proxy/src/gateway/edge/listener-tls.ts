@@ -13,6 +13,12 @@ export interface ListenerTlsDeps {
 
 const H2_AND_HTTP1 = ['h2', 'http/1.1'];
 const ALPN: Readonly<Record<string, string[]>> = { http: ['http/1.1'], http2: H2_AND_HTTP1, grpc: H2_AND_HTTP1 };
+/** A resumed session would not show its certificate again (Envoy's CVE-2022-21654). */
+const CLIENT_CERTIFICATES: TlsOptions = {
+  requestCert: true,
+  rejectUnauthorized: true,
+  secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET,
+};
 
 /**
  * The certificates of one listener. Unchanged certificates are reused from the previous configuration, so that clients can resume their TLS
@@ -25,8 +31,12 @@ export class ListenerTls {
   readonly #defaults: readonly ListenerCertificate[];
 
   /** @throws Error for settings that the built-in proxy does not support. A file that cannot be read is only a warning. */
-  constructor({ Certificates, TLS, Protocol }: EdgeListener, deps: ListenerTlsDeps, former: ListenerTls | undefined) {
-    const options = { ...parseTlsSettings(TLS).options, ALPNProtocols: ALPN[Protocol] };
+  constructor({ Certificates, TLS, Protocol, ClientCA }: EdgeListener, deps: ListenerTlsDeps, former: ListenerTls | undefined) {
+    const options = {
+      ...parseTlsSettings(TLS).options,
+      ALPNProtocols: ALPN[Protocol],
+      ...(ClientCA && { ...CLIENT_CERTIFICATES, ca: ClientCA }),
+    };
     const usable = Certificates.flatMap((certificate) => {
       const pair = this.#pairOf(certificate, deps, former);
       if (pair === undefined) return [];

@@ -14,9 +14,9 @@ export interface SniTarget {
 /** The longest name in DNS (RFC 1035 section 2.3.4). */
 const MAX_NAME_LENGTH = 255;
 
-/** Hands each connection of a mesh or terminating gateway to the target that its ClientHello names. */
+/** Hands each connection of a gateway to the target that its ClientHello names. */
 export class SniRouter<Target extends SniTarget> {
-  /** The targets by SNI name. A key that begins with `*.` matches all names below it, and the longest match wins. */
+  /** The targets by SNI name. A key that begins with `*.` matches all names below it, `*` matches all, and the longest match wins. */
   targets: ReadonlyMap<string, Target> = new Map();
   readonly log: RateLimitedLog;
   readonly #context: ServiceContext;
@@ -51,6 +51,7 @@ export class SniRouter<Target extends SniTarget> {
     for (let dot = name.indexOf('.'); target === undefined && dot !== -1; dot = name.indexOf('.', dot + 1)) {
       target = this.targets.get(`*${name.slice(dot)}`);
     }
+    target ??= this.targets.get('*');
     if (target !== undefined) return target.accept(socket);
     this.#context.telemetry.streams.accept(this.#statPrefix).failed();
     this.#refuse(socket, `unknown server name ${JSON.stringify(name)}`);

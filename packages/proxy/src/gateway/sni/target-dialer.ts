@@ -9,11 +9,12 @@ import {
   createHttp2Pool,
   type Destination,
   type Dial,
+  dialApplication,
+  type DialDone,
   DirectTarget,
   type HttpPool,
   unavailable,
 } from '@lictor/traffic/internal';
-import { dialApplication, type DialDone } from '../../inbound/dial-application.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 
 /** Balances TCP connections or HTTP requests over the instances of a gateway's target, without adding the mesh's mutual TLS. */

@@ -75,7 +75,9 @@ function* addUsesOfEntries(entries: readonly ConfigEntry[], uses: Uses): Steps {
 function servicesNamedBy(entry: ConfigEntry): readonly string[] {
   if (isGateway(entry)) return gatewayServicesOf(entry).map(({ Name }) => Name);
   if (entry.Kind !== 'http-route' && entry.Kind !== 'tcp-route' && entry.Kind !== 'exported-services') return [];
-  return [entry, ...objectsOf(entry.Rules)].flatMap(({ Services }) => objectsOf(Services)).map(({ Name }) => textOf(Name));
+  return [entry, ...objectsOf(entry.Rules)]
+    .flatMap(({ Services, Filters }) => [...objectsOf(Services), ...objectsOf(isObject(Filters) ? Filters['Mirrors'] : [])])
+    .map(({ Name }) => textOf(Name));
 }
 
 /** The certificates and JWT providers that a value refers to. Both can be named at several depths of several kinds. */
@@ -85,6 +87,7 @@ function referencesOf(value: unknown): readonly string[] {
   return [
     ...objectsOf(value['Providers']).map(({ Name }) => configEntryName('jwt-provider', textOf(Name))),
     ...objectsOf(value['Certificates']).map(({ Kind, Name }) => configEntryName(textOf(Kind), textOf(Name))),
+    ...(value['BackendCertificate'] ? [configEntryName('inline-certificate', textOf(value['BackendCertificate']))] : []),
     ...Object.values(value).flatMap(referencesOf),
   ];
 }

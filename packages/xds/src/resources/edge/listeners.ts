@@ -1,5 +1,5 @@
 import type { Steps } from '@lictor/base';
-import { EDGE_LIMITS, edgeUpstreamId } from '@lictor/mesh/internal';
+import { EDGE_LIMITS } from '@lictor/mesh/internal';
 import type { IssuedCert } from '@lictor/protocol';
 import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol/internal';
 import {
@@ -13,9 +13,8 @@ import {
 import { connectionLimit, normalizeRequests } from '../inbound.ts';
 import { addListener, httpManager, maxHeadersKb, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';
-import { addCertificate, alpnOf, DOWNSTREAM_TLS, TLS_INSPECTOR, tlsParameters } from '../tls.ts';
-import { EnvoyUpstream } from '../upstream.ts';
-import { addEdgeRoutes } from './routes.ts';
+import { addCertificate, alpnOf, CLIENT_CERTIFICATES, DOWNSTREAM_TLS, TLS_INSPECTOR, tlsParameters } from '../tls.ts';
+import { addEdgeRoutes, findBackend } from './routes.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const HEADERS_TIMEOUT_MS = 30_000;
@@ -32,14 +31,25 @@ export function* addEdgeListeners(set: ResourceSet): Steps {
   for (const problem of Edge.Problems) set.warn(problem);
   for (const listener of Edge.Listeners) {
     yield;
-    const filter_chains = yield* filterChains(set, listener, Edge);
+    const filter_chains = yield* (listener.ByServerName ? serverNameChains : filterChains)(set, listener, Edge);
     if (filter_chains.length === 0) continue;
-    const listener_filters = listener.Certificates.length > 0 ? [TLS_INSPECTOR] : undefined;
+    const listener_filters = listener.Certificates.length > 0 || listener.ByServerName ? [TLS_INSPECTOR] : undefined;
     for (const { Host } of Addresses) {
       const fields = { traffic_direction: 'OUTBOUND', listener_filters, filter_chains } as const;
       addListener(set, listener.Service || listener.Protocol, socketAddress(Host, listener.Port), fields);
     }
   }
+}
+
+/** Envoy closes the connections of a chain without filters. */
+function* serverNameChains(set: ResourceSet, { ByServerName = [] }: EdgeListener, edge: EdgeSnapshot): Steps<readonly FilterChain[]> {
+  const chains: FilterChain[] = [];
+  for (const listener of ByServerName) {
+    const [chain] = yield* filterChains(set, listener, edge);
+    const server_names = listener.ServerName === '*' ? undefined : [listener.ServerName];
+    chains.push({ ...chain, filter_chain_match: { server_names, transport_protocol: 'tls' } });
+  }
+  return chains;
 }
 
 /** One chain for each certificate with server names, and a default chain unless no host or service remains for it. */
@@ -64,17 +74,21 @@ function* filterChains(set: ResourceSet, listener: EdgeListener, { Leaf }: EdgeS
 }
 
 function tcpFilter(set: ResourceSet, { Service }: EdgeListener): NetworkFilter | undefined {
-  const upstream = EnvoyUpstream.find(set, edgeUpstreamId(Service));
+  const upstream = findBackend(set, Service);
   return upstream && tcpProxy(set, upstream.statPrefix, upstream.addCluster());
 }
 
 /** Serves the hosts that belong to this certificate, or to none. Undefined when there are no such hosts. */
-function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: string | undefined): Steps<NetworkFilter | undefined> {
+function* httpFilter(
+  set: ResourceSet,
+  listener: EdgeListener & { readonly ServerName?: string },
+  certificate: string | undefined,
+): Steps<NetworkFilter | undefined> {
   const { Port, Protocol, VirtualHosts, MaxRequestHeadersKB } = listener;
   if (!VirtualHosts.some(({ Certificate }) => Certificate === certificate)) return undefined;
-  const name = certificate === undefined ? String(Port) : `${Port}_${certificate}`;
+  const name = [Port, certificate ?? listener.ServerName].filter((part) => part !== undefined).join('_');
   const manager = normalizeRequests(set, {
-    stat_prefix: `ingress_upstream_${name}`,
+    stat_prefix: `ingress_upstream_${certificate === undefined ? Port : name}`,
     rds: yield* addEdgeRoutes(set, name, listener, certificate),
     http_filters: [FAULTS],
     use_remote_address: !set.config.flag('trust_forwarded_headers'),
@@ -87,14 +101,16 @@ function* httpFilter(set: ResourceSet, listener: EdgeListener, certificate: stri
   return httpManager(set, Protocol, manager);
 }
 
-/** TLS for clients outside the mesh, which show no certificate. Of several certificates Envoy takes the one with the client's server name. */
+/** TLS for clients outside the mesh. Of several certificates Envoy takes the one with the client's server name. */
 function edgeTls(set: ResourceSet, listener: EdgeListener, certificates: readonly EdgeCertificate[], leaf: IssuedCert): TransportSocket {
   return namedConfig('tls', DOWNSTREAM_TLS, {
     common_tls_context: {
       tls_params: tlsParameters(listener.TLS),
       alpn_protocols: alpnOf(listener.Protocol),
       tls_certificate_sds_secret_configs: certificates.map((certificate) => addSecret(set, certificate, leaf)),
+      ...(listener.ClientCA && { validation_context: { trusted_ca: { inline_string: listener.ClientCA } } }),
     },
+    ...(listener.ClientCA && CLIENT_CERTIFICATES),
   });
 }
 

@@ -1,12 +1,12 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh/internal';
-import type { RouteMatch } from '@lictor/protocol';
+import type { DiscoveryChain, RouteMatch } from '@lictor/protocol';
 import type { EdgeBackend, EdgeListener, EdgeRedirect, EdgeRule } from '@lictor/protocol/internal';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
-import { chainRoutes, fractionOf, headerEdits, routeMatch } from '../routes.ts';
+import { chainRoutes, fractionOf, headerEdits, mirrorPolicies, type RouteAction, routeMatch } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
@@ -31,8 +31,9 @@ export function* addEdgeRoutes(
 ): Steps<HttpManager['rds']> {
   const guards = set.mesh.HTTP?.Incoming?.RequestNormalization?.InsecureDisablePathNormalization ? [] : [REFUSE_HIDDEN_DOTS];
   const virtual_hosts = [];
-  for (const { Name, Domains, Certificate, Rules } of hosts) {
-    const own = Certificate === certificate ? yield* mapInSteps(Rules, (rule) => ruleRoutes(set, rule)) : undefined;
+  for (const { Name, Domains, Certificate, Rules, IsMisdirected } of hosts) {
+    const own =
+      Certificate === certificate && IsMisdirected !== true ? yield* mapInSteps(Rules, (rule) => ruleRoutes(set, rule)) : undefined;
     virtual_hosts.push({ name: Name, domains: Domains, routes: own ? [...guards, ...own.flat()] : [MISDIRECTED] });
   }
   return addRoutes(set, name, { virtual_hosts, ignore_port_in_host_matching: IgnoresHostPort });
@@ -55,14 +56,25 @@ function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }: 
   });
 }
 
-function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters }: EdgeBackend): readonly Route[] {
-  const id = edgeUpstreamId(Service);
-  const own = set.snapshot.Upstreams[id];
-  if (own === undefined) return [directResponse(match, 503)];
-  const upstream = new EnvoyUpstream(set, id, { ...own, Chain: chainBehind(match, Filters, own.Chain) });
+function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters, Mirrors = [] }: EdgeBackend): readonly Route[] {
+  const upstream = findBackend(set, Service, (chain) => chainBehind(match, Filters, chain));
+  if (upstream === undefined) return [directResponse(match, 503)];
+  const mirrors = Mirrors.flatMap((mirror) => mirrorPolicies(findBackend(set, mirror.Service), mirror.Percent));
+  const mirrored = (action: RouteAction = {}): RouteAction =>
+    mirrors.length === 0 ? action : { ...action, request_mirror_policies: [...(action.request_mirror_policies ?? []), ...mirrors] };
   const [faults] = faultFilters(upstream.settings.faults);
   const typed_per_filter_config = faults?.typed_config && { 'envoy.filters.http.fault': faults.typed_config };
-  return chainRoutes(upstream).map((route) => ({ ...route, typed_per_filter_config }));
+  return chainRoutes(upstream).map((route) => ({ ...route, route: mirrored(route.route), typed_per_filter_config }));
+}
+
+/** Returns the upstream of a gateway's service, or undefined when Envoy cannot call it. */
+export function findBackend(set: ResourceSet, service: string, edit = (chain: DiscoveryChain) => chain): EnvoyUpstream | undefined {
+  const id = edgeUpstreamId(service);
+  const own = set.snapshot.Upstreams[id];
+  if (own?.Backend?.TLS === undefined || own.Backend.Address !== '')
+    return own && new EnvoyUpstream(set, id, { ...own, Chain: edit(own.Chain) });
+  set.warn(`${own.Backend.Service} is not called: BackendTLS for a service in the mesh needs the built-in proxy`);
+  return undefined;
 }
 
 /** Envoy can replace the port of a request's host, but not drop it. So only such a request is given a port that is the scheme's. */

@@ -2,14 +2,14 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { joinHostPort } from '@lictor/base';
 import type { Clock } from '@lictor/protocol';
-import type { CancelDial } from '@lictor/traffic/internal';
+import type { CancelDial } from './dial-cluster.ts';
 
 export interface ApplicationAddress {
   readonly host: string;
   readonly port: number;
   /** Path of a Unix socket, which replaces host and port. */
   readonly path?: string;
-  /** The options for connecting over TLS, which only a terminating gateway sets. */
+  /** The options for connecting over TLS, which only gateways set. */
   readonly tls?: ConnectionOptions | undefined;
 }
 

@@ -1,0 +1,24 @@
+import type { ConfigEntry } from '@lictor/protocol';
+import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
+import { decodeApiGateway, decodeHttpRoute, decodeTcpRoute } from './entries.ts';
+
+/** Returns the name of a field in the entry of a gateway or route that Consul and Lictor 0.2 do not know. */
+export function findOwnField(entry: ConfigEntry): string | undefined {
+  return ownFieldsOf(entry)
+    .flatMap((fields) => Object.entries(fields))
+    .find(([, value]) => value)?.[0];
+}
+
+function ownFieldsOf(entry: ConfigEntry): readonly Record<string, unknown>[] {
+  const ofBackend = ({ Address, Protocol, BackendTLS }: RouteBackend) => ({ Address, Protocol, BackendTLS });
+  if (entry.Kind === 'tcp-route') return decodeTcpRoute(entry).Services.map(ofBackend);
+  if (entry.Kind === 'api-gateway') {
+    const { Listeners, BackendCertificate } = decodeApiGateway(entry);
+    return Listeners.map(({ ServerName, TLS: { ClientCA } }) => ({ ServerName, ClientCA, BackendCertificate }));
+  }
+  return (entry.Kind === 'http-route' ? decodeHttpRoute(entry).Rules : []).flatMap((rule) => [
+    { Redirect: rule.Filters.Redirect, CORS: rule.Filters.CORS, Mirrors: rule.Filters.Mirrors.length },
+    ...[rule, ...rule.Services].map(({ Filters }) => ({ 'the Hostname of URLRewrite': Filters.URLRewrite?.Hostname })),
+    ...rule.Services.map(ofBackend),
+  ]);
+}
