@@ -98,3 +98,28 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}" }
+      # Only the controller for Kubernetes has the following series.
+      - alert: LictorControllerHasNoLeader
+        expr: max(lictor_controller_leader) == 0 or (max(max_over_time(lictor_controller_leader[1h])) unless max(lictor_controller_leader))
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "No replica of the controller leads, so new pods of the mesh cannot start" }
+      - alert: LictorControllerCannotReconcile
+        expr: max by (part) (lictor_controller_queue_failing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The part {{ $labels.part }} of the controller keeps failing: its log has the key and the error" }
+      - alert: LictorControllerCannotWatch
+        expr: sum(rate(lictor_controller_watch_failures_total[3m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The controller cannot follow the API server, and works with old objects" }
+      - alert: LictorWebhookFails
+        expr: sum by (path) (increase(lictor_controller_webhook_duration_ms_count{result="error"}[5m])) > 0
+        labels: { severity: warning }
+        annotations: { summary: "The webhook {{ $labels.path }} has refused objects on which it could not decide" }
+      - alert: LictorWebhookSlow
+        expr: histogram_quantile(0.99, sum by (path, le) (rate(lictor_controller_webhook_duration_ms_bucket[5m]))) > 2500
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The webhook {{ $labels.path }} takes {{ $value }} ms, and the API server gives up after 10 s" }

@@ -12,6 +12,8 @@ type Input = Readonly<Record<string, string>>;
 
 const RULES = join(ROOT, 'deploy/prometheus/alerts.yml');
 const LEADS = { 'consul_server_isLeader{instance="a"}': '1x10', 'consul_server_isLeader{instance="b"}': '0x10' };
+const WEBHOOK = 'lictor_controller_webhook_duration_ms';
+const reviewsWithin = (ms: number): Input => Object.fromEntries([ms, '+Inf'].map((le) => [`${WEBHOOK}_bucket{le="${le}"}`, '0+9x10']));
 
 /** For each alert an input that makes it fire in the tenth minute, and a similar one that does not. */
 const CASES: Readonly<Record<string, readonly [firing: Input, quiet: Input]>> = {
@@ -46,6 +48,14 @@ const CASES: Readonly<Record<string, readonly [firing: Input, quiet: Input]>> = 
     { consul_mesh_active_signing_ca_expiry: '0x10', consul_mesh_active_root_ca_expiry: '0x10' },
   ],
   LictorAgentCertificateExpires: [{ consul_agent_tls_cert_expiry: '2000000-60x10' }, { consul_agent_tls_cert_expiry: '200000-60x10' }],
+  LictorControllerHasNoLeader: [{ lictor_controller_leader: '1x5 stale' }, { lictor_controller_leader: '1x9 0' }],
+  LictorControllerCannotReconcile: [{ lictor_controller_queue_failing: '0 1x9' }, { lictor_controller_queue_failing: '0x7 3x2' }],
+  LictorControllerCannotWatch: [
+    { lictor_controller_watch_failures_total: '0+6x10' },
+    { lictor_controller_watch_failures_total: '0x8 20x1' },
+  ],
+  LictorWebhookFails: [{ [`${WEBHOOK}_count{result="error"}`]: '0x9 1' }, { [`${WEBHOOK}_count{result="denied"}`]: '0x9 1' }],
+  LictorWebhookSlow: [reviewsWithin(5000), reviewsWithin(50)],
 };
 
 /** Lets Prometheus evaluate the shipped rules, and checks that exactly these alerts fire in the tenth minute. */

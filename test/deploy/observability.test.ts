@@ -2,12 +2,20 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { ControllerMetrics } from '../../packages/kubernetes/src/api/metrics.ts';
 import { ROOT } from '../support/process.ts';
 
 const text = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
-/** Every series of agents, from the rows of docs/reference/metrics.md in Prometheus' notation, and of sidecars. */
-const documented = new Set([...agentSeries(), ...sidecarSeries()]);
+/** Every series of agents, from the rows of docs/reference/metrics.md in Prometheus' notation, of sidecars and of the controller. */
+const documented = new Set([...agentSeries(), ...sidecarSeries(), ...controllerSeries()]);
+
+function controllerSeries(): string[] {
+  const metrics = new ControllerMetrics();
+  metrics.addReviews('/resources', 'allowed');
+  const page = text('docs/reference/kubernetes-catalog.md');
+  return seriesIn(metrics.page()).filter((name) => page.includes(name.replace(/_(?:bucket|count|sum)$/, '')));
+}
 
 function agentSeries(): string[] {
   return [...text('docs/reference/metrics.md').matchAll(/^\| (`[^|]+`) \| (counter|gauge|sample) \|/gm)].flatMap(([, names = '', type]) =>

@@ -129,6 +129,7 @@ describe('outgoing TLS has one description of trust', () => {
   /** Files that connect without asking for the options themselves, each with the reason. */
   const EXCEPTIONS: Readonly<Record<string, string>> = {
     'packages/base/src/system/outside-request.ts': 'its callers pass the options',
+    'packages/base/src/system/serve-pages.ts': 'it only serves',
     'packages/base/src/telemetry/otlp-client.ts': 'its callers pass the options',
     'packages/kubernetes/src/api/client.ts': "the official client passes the CA of the pod's account, or of a kubeconfig",
     'packages/sdk/src/transport.ts': 'tls.ts beside it passes the options',

@@ -52,6 +52,7 @@ global:
       secretName: ""
       secretKey: ""
   metrics:
+    # The first gives the controller the annotations by which Prometheus finds it.
     # With both, the servers serve /v1/agent/metrics to Prometheus, and have its annotations. A scrape needs a token with agent:read.
     enabled: false
     enableAgentMetrics: false

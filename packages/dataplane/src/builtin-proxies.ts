@@ -1,4 +1,5 @@
 import { joinHostPort, messageOf, parseHostPort } from '@lictor/base';
+import { servePages } from '@lictor/base/system';
 import { silentMetrics } from '@lictor/protocol';
 import type { SelectedProxy } from '@lictor/protocol/internal';
 import { createSnapshotControlPlane, NodeProxy, ProxyThreads, type Registrations } from '@lictor/proxy/internal';
@@ -6,7 +7,6 @@ import { controlPlaneAt } from './control-plane.ts';
 import type { DataplaneDeps, Proxies } from './deps.ts';
 import type { DataplaneHost } from './host.ts';
 import { type MetricsPage, scrapeTlsOf } from './metrics.ts';
-import { servePages } from './pages.ts';
 import type { ProxySet } from './proxy-set.ts';
 import type { ServerLink } from './server-link.ts';
 

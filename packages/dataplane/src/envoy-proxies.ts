@@ -1,3 +1,4 @@
+import { servePages } from '@lictor/base/system';
 import { representedBy } from '@lictor/mesh/internal';
 import type { SelectedProxy } from '@lictor/protocol/internal';
 import { type BootstrapOptions, buildBootstrap } from '@lictor/xds';
@@ -5,7 +6,6 @@ import type { DataplaneDeps, Proxies } from './deps.ts';
 import { callEnvoyAdmin, endEnvoy, envoyOptions, fetchBootstrapOptions, shutDownEnvoy } from './envoy.ts';
 import type { DataplaneHost, EnvoyLauncher, RunningEnvoy } from './host.ts';
 import type { MetricsPage } from './metrics.ts';
-import { servePages } from './pages.ts';
 import type { ProxySet } from './proxy-set.ts';
 import type { XdsRelay } from './relays.ts';
 import type { ServerLink } from './server-link.ts';

@@ -1,7 +1,7 @@
 import { parseHostPort } from '@lictor/base';
+import { type Page, servePages, Unavailable } from '@lictor/base/system';
 import { LictorError, sleep } from '@lictor/protocol';
 import type { DataplaneDeps } from './deps.ts';
-import { type Page, servePages, Unavailable } from './pages.ts';
 import { probePages } from './probes.ts';
 
 type IsReady = () => Promise<boolean>;

@@ -1,8 +1,10 @@
 import { setMaxListeners } from 'node:events';
-import type { HostPort } from '@lictor/base';
+import type { Clock, HostPort } from '@lictor/base';
+import { servePages } from '@lictor/base/system';
 import { EventRecorder } from './api/events.ts';
 import { Informers } from './api/informer.ts';
 import { contend } from './api/lease.ts';
+import { ControllerMetrics } from './api/metrics.ts';
 import { renewServerCertificate } from './certificates/renewal.ts';
 import type { AdmissionHandler } from './common/admission.ts';
 import { withInstalledVersion } from './common/compatibility.ts';
@@ -22,11 +24,33 @@ export interface ControllerDeps extends Omit<ControllerContext, 'informers' | 'e
   /** What tells this replica from the others, usually the name of its pod. */
   readonly identity: string;
   readonly webhookAddress: HostPort;
+  /** Where `/metrics` is served in plain HTTP. Default: nowhere. */
+  readonly metricsAddress?: HostPort | undefined;
 }
 
 /** Returns the webhooks that every replica serves, by their paths. */
-function admissionHandlers(context: ControllerContext): Readonly<Record<string, AdmissionHandler>> {
-  return { ...injectionHandlers(context), '/resources': createResourceAdmission(context) };
+function admissionHandlers(context: ControllerContext, metrics: ControllerMetrics): Readonly<Record<string, AdmissionHandler>> {
+  const handlers = Object.entries({ ...injectionHandlers(context), '/resources': createResourceAdmission(context) });
+  return Object.fromEntries(handlers.map(([path, handler]) => [path, timed(path, handler, metrics, context.clock)]));
+}
+
+function timed(path: string, handler: AdmissionHandler, metrics: ControllerMetrics, clock: Clock): AdmissionHandler {
+  const [allowed, denied, failed] = [
+    metrics.addReviews(path, 'allowed'),
+    metrics.addReviews(path, 'denied'),
+    metrics.addReviews(path, 'error'),
+  ];
+  return async (request) => {
+    const startMs = clock.monotonic();
+    let durations = failed;
+    try {
+      const admission = await handler(request);
+      durations = admission.isAllowed ? allowed : denied;
+      return admission;
+    } finally {
+      durations.add(clock.monotonic() - startMs);
+    }
+  };
 }
 
 /** Returns the parts that the leader runs with these settings, by the names of their loggers. */
@@ -49,23 +73,26 @@ function leaderTasks(settings: Settings): Readonly<Record<string, LeaderTask>> {
  * @throws Error when a part has failed for good
  */
 export async function runController(given: ControllerDeps): Promise<void> {
-  const deps = { ...given, settings: await withInstalledVersion(given.settings, given.kube) };
-  const { settings, identity } = deps;
+  const metrics = new ControllerMetrics();
+  const deps = { ...given, metrics: metrics.part('informers'), settings: await withInstalledVersion(given.settings, given.kube) };
+  const { settings, identity, metricsAddress } = deps;
+  const stopMetrics = metricsAddress && (await servePages(metricsAddress, new Map([['/metrics', () => Promise.resolve(metrics.page())]])));
   const failed = new AbortController();
   const replica = contextUntil(AbortSignal.any([deps.signal, failed.signal]), deps);
   const lead = (term: AbortSignal): void => {
+    metrics.term = term;
     const context = contextUntil(term, deps);
     for (const [name, task] of Object.entries(leaderTasks(settings))) {
-      task({ ...context, logger: context.logger.named(name) }).catch((error: unknown) => {
+      task({ ...context, logger: context.logger.named(name), metrics: metrics.part(name) }).catch((error: unknown) => {
         if (!term.aborted) failed.abort(error);
       });
     }
   };
-  const webhook = { ...replica, logger: replica.logger.named('webhook') };
+  const webhook = { ...replica, logger: replica.logger.named('webhook'), metrics: metrics.part('webhook') };
   await Promise.all([
-    serveWebhooks(webhook, deps.webhookAddress, admissionHandlers(webhook)).catch((error: unknown) => failed.abort(error)),
+    serveWebhooks(webhook, deps.webhookAddress, admissionHandlers(webhook, metrics)).catch((error: unknown) => failed.abort(error)),
     contend({ namespace: settings.release.namespace, name: namesOf(settings).controller, identity }, replica, lead),
-  ]);
+  ]).finally(stopMetrics);
   failed.signal.throwIfAborted();
 }
 

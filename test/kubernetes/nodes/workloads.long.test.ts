@@ -185,4 +185,14 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     const limits = await sh(`kubectl -n limited get pod small -o jsonpath='{.spec.initContainers[0].resources.limits}'`);
     expect(JSON.parse(limits)).toEqual({ cpu: '500m', memory: '200Mi' });
   });
+
+  it('show in the metrics of the controller', async () => {
+    const address = await sh(
+      `kubectl -n lictor get endpointslices -l kubernetes.io/service-name=lictor-controller -o jsonpath='{..addresses[0]}'`,
+    );
+    const page = await call('caller', `http://${address}:9444/metrics`, 'plain');
+    expect(page).toMatch(/^lictor_controller_leader 1$/m);
+    expect(page).toMatch(/^lictor_controller_queue_depth\{part="pods"\} \d+$/m);
+    expect(page).toMatch(/^lictor_controller_webhook_duration_ms_count\{.*result="allowed"\} [1-9]/m);
+  });
 });

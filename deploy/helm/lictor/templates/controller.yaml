@@ -41,6 +41,10 @@ spec:
         consul.hashicorp.com/connect-inject: "false"
       annotations:
         consul.hashicorp.com/config-checksum: {{ include "lictor.settings" . | sha256sum | quote }}
+        {{- if $global.metrics.enabled }}
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9444"
+        {{- end }}
         {{- with $controller.annotations }}
         {{- include "lictor.yaml" (list $ .) | nindent 8 }}
         {{- end }}
@@ -50,7 +54,7 @@ spec:
       containers:
         - name: controller
           {{- include "lictor.container" . | nindent 10 }}
-          args: [kubernetes, controller, -settings=/lictor/settings/settings.json]
+          args: [kubernetes, controller, -settings=/lictor/settings/settings.json, "-metrics-addr=:9444"]
           env:
             - { name: CONSUL_HTTP_ADDR, value: "{{ $api.scheme }}://{{ $name }}-api.{{ .Release.Namespace }}.svc:{{ $api.port }}" }
             {{- if $global.tls.enabled }}
@@ -62,6 +66,7 @@ spec:
             {{- end }}
           ports:
             - { name: webhooks, containerPort: 8443 }
+            - { name: metrics, containerPort: 9444 }
           startupProbe:
             tcpSocket: { port: webhooks }
             periodSeconds: 1

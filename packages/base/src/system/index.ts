@@ -15,6 +15,7 @@ export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './pr
 export { outputOf } from './program-output.ts';
 export { systemRandom } from './random.ts';
 export { readAnswer } from './read-answer.ts';
+export { type Page, servePages, Unavailable } from './serve-pages.ts';
 export { attachSocket, canMoveSockets, type DetachedSocket, detachSocket, isMovable } from './threads/move-socket.ts';
 export { systemThreads, type ThreadData } from './threads/system-threads.ts';
 export { hasThreadEnded, ownThreadId } from './threads/thread-id.ts';

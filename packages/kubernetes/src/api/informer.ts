@@ -1,5 +1,6 @@
 import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
 import { type KubeApi, KubeError, type ObjectList, requestedPauseMs, type Selection } from './kube-api.ts';
+import type { PartMetrics } from './metrics.ts';
 import { type KubeObject, keyOf, type ObjectName, type ResourceType } from './resources.ts';
 
 const RESTART_BACKOFF: Backoff = { firstMs: 200, maxMs: 10_000 };
@@ -11,6 +12,8 @@ export interface KubeDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly signal: AbortSignal;
+  /** Where queues and informers count their work. Default: nowhere. */
+  readonly metrics?: PartMetrics;
 }
 
 export interface InformerOptions<T> extends Selection {
@@ -82,6 +85,7 @@ export class Informer<T extends KubeObject> {
         if (status !== undefined && status !== 429) version = undefined;
         // The status 410 only says that the version has left the cache of the API server.
         logger[status === 410 ? 'info' : 'warn']('cannot follow the objects of Kubernetes', { kind: type.kind, error: messageOf(error) });
+        if (deps.metrics !== undefined && status !== 410) deps.metrics.watchFailures++;
         pauseMs = requestedPauseMs(error);
       }
       await sleep(clock, Math.max(pauseMs, backoffMs(RESTART_BACKOFF, ++failures, random)), signal).catch(() => undefined);

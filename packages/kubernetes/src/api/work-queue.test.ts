@@ -1,5 +1,6 @@
 import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
+import { ControllerMetrics } from './metrics.ts';
 import { WorkQueue } from './work-queue.ts';
 
 function createQueue(workers?: number) {
@@ -12,15 +13,36 @@ function createQueue(workers?: number) {
     runs.push(run);
     return run.promise;
   };
-  const queue = new WorkQueue(reconcile, { clock, logger, random: seededRandom(1), signal: stopped.signal }, workers);
+  const metrics = new ControllerMetrics();
+  const queue = new WorkQueue(
+    reconcile,
+    { clock, logger, random: seededRandom(1), signal: stopped.signal, metrics: metrics.part('pods') },
+    workers,
+  );
   const keysAfter = async (ms = 0): Promise<string> => {
     await clock.advance(ms);
     return runs.map(({ key }) => key).join('');
   };
-  return { queue, runs, keysAfter, logger, stopped };
+  return { queue, runs, keysAfter, logger, stopped, metrics };
 }
 
 describe('the work queue', () => {
+  it('shows its depth and its failing keys until it stops, and its failures also afterwards', async () => {
+    const { queue, runs, keysAfter, stopped, metrics } = createQueue(1);
+    const figures = () =>
+      metrics
+        .page()
+        .match(/(?<=(?:queue|reconcile)_\w+\{part="pods"\} )\d+/g)
+        ?.map(Number);
+    for (const key of 'abc') queue.add(key);
+    await keysAfter();
+    runs[0]?.reject(new Error('no leader'));
+    await keysAfter();
+    expect(figures()).toEqual([3, 1, 1]);
+    stopped.abort();
+    expect(figures()).toEqual([0, 0, 1]);
+  });
+
   it('merges the additions of a key, and never runs it twice at once', async () => {
     const { queue, runs, keysAfter } = createQueue(2);
     for (const key of 'aabc') queue.add(key);

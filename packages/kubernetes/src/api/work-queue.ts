@@ -1,5 +1,6 @@
 import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, type Timer } from '@lictor/base';
 import { isConflict, requestedPauseMs } from './kube-api.ts';
+import type { PartMetrics } from './metrics.ts';
 
 /** Resources that depend on each other may arrive in any order, so the first retries come soon. */
 const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 5000 };
@@ -10,6 +11,7 @@ export interface WorkQueueDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly signal: AbortSignal;
+  readonly metrics?: PartMetrics;
 }
 
 /**
@@ -32,12 +34,17 @@ export class WorkQueue {
     this.#reconcile = reconcile;
     this.#deps = deps;
     this.#workers = workers;
+    if (!deps.signal.aborted) deps.metrics?.queues.add(this);
     deps.signal.addEventListener('abort', () => this.#stop(), { once: true });
   }
 
   /** The number of keys that wait, run or have failed. It is 0 when everything is current. */
   get backlog(): number {
     return this.#waiting.size + this.#running.size + this.#failed.size;
+  }
+
+  get failing(): number {
+    return this.#failed.size;
   }
 
   add(key: string): void {
@@ -71,18 +78,20 @@ export class WorkQueue {
   }
 
   #retryLater(key: string, error: unknown): void {
-    const { clock, random, logger, signal } = this.#deps;
+    const { clock, random, logger, signal, metrics } = this.#deps;
     if (signal.aborted) return;
     const before = this.#failed.get(key);
     const message = messageOf(error);
     // A conflict only means that the informer has not yet delivered a change.
     logger[isConflict(error) || message === before?.message ? 'debug' : 'warn']('cannot reconcile', { key, error: message });
+    if (metrics !== undefined && !isConflict(error)) metrics.reconcileFailures++;
     const count = (before?.count ?? 0) + 1;
     const pauseMs = Math.max(backoffMs(RETRY_BACKOFF, count, random), requestedPauseMs(error));
     this.#failed.set(key, { count, message, retry: clock.setTimer(pauseMs, () => this.add(key)) });
   }
 
   #stop(): void {
+    this.#deps.metrics?.queues.delete(this);
     this.#waiting.clear();
     for (const { retry } of this.#failed.values()) retry.cancel();
     this.#failed.clear();

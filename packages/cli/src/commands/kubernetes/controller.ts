@@ -18,6 +18,7 @@ Usage: {program} kubernetes controller -settings FILE [options]
 `,
   flags: {
     ...releaseFlags,
+    'metrics-addr': stringFlag('Serve /metrics to Prometheus at this address. Default: none.', '', 'address'),
     'webhook-addr': stringFlag('Serve the webhooks and /ready at this address. Default: :8443.', ':8443', 'address'),
   },
   handlesSignals: true,
@@ -26,10 +27,20 @@ Usage: {program} kubernetes controller -settings FILE [options]
     withErrorPrefix('Error running the controller', async () => {
       const webhookAddress = parseHostPort(flags['webhook-addr']);
       if (webhookAddress === undefined) throw new CommandFailure('-webhook-addr must be HOST:PORT or :PORT');
+      const metricsAddress = parseHostPort(flags['metrics-addr']);
+      if (metricsAddress === undefined && flags['metrics-addr'] !== '')
+        throw new CommandFailure('-metrics-addr must be HOST:PORT or :PORT');
       using release = await openRelease(flags, io);
       const caFile = flags['ca-file'] || io.env['CONSUL_CACERT'];
       const serverCaPem = caFile ? await readFile(caFile, 'utf8') : '';
-      await runController({ ...release, servers: client(), serverCaPem, webhookAddress, identity: `${hostname()}-${process.pid}` });
+      await runController({
+        ...release,
+        servers: client(),
+        serverCaPem,
+        webhookAddress,
+        metricsAddress,
+        identity: `${hostname()}-${process.pid}`,
+      });
       return EXIT.ok;
     }),
 });
