@@ -334,7 +334,8 @@ describe('malformed certificates of a peer', () => {
     expect(at).toBeGreaterThan(0);
     for (let offset = 0; offset < key.length; offset++) {
       const mutant = Buffer.from(certDer);
-      mutant.fill(0xff, at + offset, at + Math.min(offset + 8, key.length));
+      // One key of 256 ends in 0xff, which must change too.
+      mutant.fill(key[offset] === 0xff ? 0 : 0xff, at + offset, at + Math.min(offset + 8, key.length));
       expect(verify(mutant).ok).toBe(false);
     }
   });
