@@ -37,9 +37,9 @@ describe.runIf(canRunNodes() && missingPrograms('go').length === 0)('the conform
     const passed = (Passed: number) => expect.objectContaining({ statistics: { Passed, Failed: 0, Skipped: 0 } });
     const { profiles } = parse(readFileSync(join(folder, 'report.yaml'), 'utf8')) as { profiles: { name: string }[] };
     expect(Object.fromEntries(profiles.map((profile) => [profile.name, profile]))).toMatchObject({
-      'GATEWAY-HTTP': { core: passed(36), extended: passed(57) },
-      'GATEWAY-GRPC': { core: passed(15), extended: passed(10) },
-      'GATEWAY-TLS': { core: passed(20), extended: passed(14) },
+      'GATEWAY-HTTP': { core: passed(36), extended: passed(56) },
+      'GATEWAY-GRPC': { core: passed(14), extended: passed(10) },
+      'GATEWAY-TLS': { core: passed(19), extended: passed(15) },
     });
   });
 });

@@ -3,7 +3,7 @@ import type { Condition, Conditions } from './objects.ts';
 
 /** The API server refuses a longer message. */
 const MAX_MESSAGE_LENGTH = 32_768;
-const OWN_TYPES = new Set(['Accepted', 'Conflicted', 'InsecureFrontendValidationMode', 'PartiallyInvalid', 'Programmed', 'ResolvedRefs']);
+const OWN_TYPES = new Set(['Accepted', 'Conflicted', 'PartiallyInvalid', 'Programmed', 'ResolvedRefs']);
 
 /** Why something has no effect. The reason is one that the specification lists, and the message begins with the field. */
 export class Problem {

@@ -11,7 +11,6 @@ import type { View } from './view.ts';
 
 const OPTION_PREFIX = 'api-gateway.consul.hashicorp.com/';
 const OPTIONS = ['tls_min_version', 'tls_max_version', 'tls_cipher_suites'].map((name) => OPTION_PREFIX + name);
-const INSECURE_MODE = 'AllowInsecureFallback';
 
 export const NO_CLIENT_CAS: CaBundle = { pem: '', unresolved: [] };
 
@@ -39,20 +38,16 @@ export function resolveCertificate(view: View, from: Referrer, reference: Refere
   return refusal === undefined ? entry : invalid(`the Secret ${target.name} is unusable: ${refusal}`);
 }
 
-/** Returns the CAs for the clients of a port. The bundle is empty when a client needs no valid certificate. */
+/** Returns the CAs for the clients of a port. The bundle is empty when a client needs no certificate. */
 export function resolveClientCas(view: View, gateway: Gateway, port: number): CaBundle {
   const { default: usual, perPort = [] } = gateway.spec.tls?.frontend ?? {};
   const at = perPort.findIndex((each) => each.port === port);
   const validation = (perPort[at]?.tls ?? usual)?.validation;
   if (validation === undefined) return NO_CLIENT_CAS;
-  const field = `spec.tls.frontend.${at < 0 ? 'default' : `perPort[${at}].tls`}.validation.caCertificateRefs`;
-  const bundle = resolveCas(view, { kind: 'Gateway', namespace: namespaceOf(gateway) }, validation.caCertificateRefs, field);
-  return validation.mode === INSECURE_MODE && typeof bundle.pem === 'string' ? { ...bundle, pem: '' } : bundle;
-}
-
-export function admitsUnverifiedClients({ spec }: Gateway): boolean {
-  const { default: usual, perPort = [] } = spec.tls?.frontend ?? {};
-  return [usual, ...perPort.map(({ tls }) => tls)].some((each) => each?.validation?.mode === INSECURE_MODE);
+  const field = `spec.tls.frontend.${at < 0 ? 'default' : `perPort[${at}].tls`}.validation`;
+  const { mode = 'AllowValidOnly', caCertificateRefs } = validation;
+  if (mode !== 'AllowValidOnly') return { pem: unsupported(`${field}.mode`, 'the gateway has only AllowValidOnly'), unresolved: [] };
+  return resolveCas(view, { kind: 'Gateway', namespace: namespaceOf(gateway) }, caCertificateRefs, `${field}.caCertificateRefs`);
 }
 
 /** Returns the options of a listener as the fields of `TLS` in an api-gateway. */

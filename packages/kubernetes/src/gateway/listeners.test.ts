@@ -54,11 +54,11 @@ describe('listeners with TLS', () => {
     const perPort = [{}, trusting('ca', 'AllowInsecureFallback'), trusting('gone')].map((tls, at) => ({ port: 444 + at, tls }));
     const listeners = [443, 444, 445, 446].map((port) => https(undefined, {}, { port }));
     const own = worldOf('0.3', listeners, { tls: { frontend: { default: trusting('ca'), perPort } } }).add('ConfigMap', 'shop/ca', CA_MAP);
-    expect(portsOf(own)).toEqual([443, 444, 445]);
-    expect([443, 444, 445].map((port) => own.listenerFor(port, '')?.ClientCA)).toEqual([CA_MAP.data['ca.crt'], undefined, undefined]);
+    expect(portsOf(own)).toEqual([443, 444]);
+    expect([443, 444].map((port) => own.listenerFor(port, '')?.ClientCA)).toEqual([CA_MAP.data['ca.crt'], undefined]);
     expect(own.problemsOf('Gateway', 'shop/edge').map((each) => each.split(' ', 2).join(' '))).toEqual([
       'Accepted ListenersNotValid',
-      'InsecureFrontendValidationMode ConfigurationChanged',
+      'Accepted UnsupportedValue',
       'Accepted NoValidCACertificate',
       'ResolvedRefs InvalidCACertificateRef',
     ]);

@@ -6,7 +6,6 @@ import { CONTROLLER_NAME, parametersOf } from './classes.ts';
 import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilter } from './consul-objects.ts';
 import { allListenersOf, type CheckedGateway, type CheckedListenerSet } from './gateways.ts';
-import { admitsUnverifiedClients } from './listener-tls.ts';
 import { type CheckedListener, findForeignTarget } from './listeners.ts';
 import {
   type BackendTlsPolicy,
@@ -30,12 +29,6 @@ const MAX_ADDRESSES = 16;
 const MAX_ANCESTORS = 16;
 
 const RESOLVED = 'all references are resolved';
-const INSECURE: Verdict = {
-  type: 'InsecureFrontendValidationMode',
-  status: 'True',
-  reason: 'ConfigurationChanged',
-  message: 'spec.tls.frontend: clients are served without a valid certificate',
-};
 
 /** How far the entries and objects of a Gateway have come. */
 export interface Progress {
@@ -67,7 +60,6 @@ export function gatewayStatusOf(gateway: CheckedGateway, routes: RoutesByListene
   const obstacles = [invalid?.because('Invalid') ?? progress.obstacle ?? (addresses.length === 0 ? noAddress : undefined)];
   const verdicts = [acceptanceOf(gateway, 'Gateway'), verdictOf('Programmed', obstacles, 'the gateway is running')];
   if (backendCertificate !== undefined) verdicts.push(verdictOf('ResolvedRefs', [backendCertificate].filter(isProblem), RESOLVED));
-  if (admitsUnverifiedClients(object)) verdicts.push(INSECURE);
   // Definitions without ListenerSets would drop the count.
   const hasSets = object.spec.allowedListeners !== undefined || object.status?.attachedListenerSets !== undefined;
   return {
