@@ -240,4 +240,5 @@ export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';
 export { findCaProblem } from './config-entry/kinds/certificates.ts';
 export type { RouteBackend } from './config-entry/kinds/route-backend.ts';
+export { isServerName } from './config-entry/kinds/tls-parameters.ts';
 export { findOwnField } from './edge/own-fields.ts';

@@ -185,6 +185,11 @@ describe('ListenerSets', () => {
     expect(own.get('Service', 'shop/edge')?.spec?.ports?.map(({ name }) => name)).toEqual(['l0', 'port-443']);
   });
 
+  it('cannot stop the others by a hostname that DNS does not allow', () => {
+    const own = addTenant(addTenant(allowing('All'), 'long', site(`${'a'.repeat(64)}.test`)), 'good', site('good.test'));
+    expect(own.call('/', { port: 443, host: 'good.test' })).toBe('good');
+  });
+
   it.each([
     ['Same', undefined, 'Accepted NotAllowed'],
     ['All', { namespace: 'shop', name: 'one' }, 'ResolvedRefs RefNotPermitted'],

@@ -1,3 +1,4 @@
+import { isServerName } from '@lictor/mesh/internal';
 import { allListenersOf, type CheckedGateway } from './gateways.ts';
 import { covers, EVERY_HOST, intersect, narrowerThan } from './hostnames.ts';
 import { type CheckedListener, hasTls, isHttp, sharesTls } from './listeners.ts';
@@ -32,7 +33,8 @@ export function sectionsOf(view: View, gateway: CheckedGateway, attached: Routes
       return sectionOf(EVERY_HOST, listeners);
     return [...Map.groupBy(named, ({ hostname }) => hostname)]
       .map(([hostname, members]) => sectionOf(hostname, members))
-      .flatMap((section) => (servesHttp(section) ? section : splitByRoute(section)));
+      .flatMap((section) => (servesHttp(section) ? section : splitByRoute(section)))
+      .filter(hasValidName);
   });
 }
 
@@ -44,6 +46,11 @@ export function servesHttp({ open }: Section): boolean {
 export function sectionIdOf({ port, serverName }: Section): string {
   if (serverName === EVERY_HOST) return String(port);
   return serverName.startsWith('*') ? `${port}.below${serverName.slice(1)}` : `${port}.at.${serverName}`;
+}
+
+/** The Gateway API admits labels that are too long for DNS. The servers would refuse the whole api-gateway for one such hostname. */
+function hasValidName({ serverName }: Section): boolean {
+  return serverName === EVERY_HOST || isServerName(serverName);
 }
 
 function isOpen({ closure }: CheckedListener): boolean {
