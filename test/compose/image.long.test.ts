@@ -34,13 +34,14 @@ describe.skipIf(skipped)('the image', () => {
   });
 
   it('supports docker checks', async () => {
-    const id = run([], 'agent', '-dev');
+    const id = run(['--no-healthcheck', '--entrypoint=sleep'], '600');
     const check = (...args: readonly string[]) =>
       createDockerProbe(probeContext({ docker_container_id: id, args, interval: '1s' }), process.env['DOCKER_HOST'] ?? '')(NEVER);
     expect(await check('sh', '-c', 'echo out; sleep 0.1; echo err >&2')).toEqual({ status: 'passing', output: 'out\nerr\n' });
     expect(await check('sh', '-c', 'exit 1')).toMatchObject({ status: 'warning' });
     expect(await check('no-such-program')).toMatchObject({ status: 'critical', output: expect.stringContaining('no-such-program') });
-    docker('pause', id);
+    // The runtime gives up on freezing a container whose threads do not get the processor soon enough.
+    await until(async () => spawnSync('docker', ['pause', id]).status === 0, 'the container is paused', { timeoutMs: TIMEOUT_MS });
     expect(await check('true')).toEqual({ status: 'critical', output: `create exec failed since container ${id} is paused or stopped` });
     docker('rm', '-f', id);
     expect(await check('true')).toEqual({ status: 'critical', output: `create exec failed for unknown container ${id}` });
