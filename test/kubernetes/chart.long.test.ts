@@ -252,11 +252,12 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       const versionWith = async (compatibilityVersion: string): Promise<string> => {
         await setUp({ ...context, kube: rig.kube });
         const settings = settingsWith({ release: { namespace }, connectInject: { compatibilityVersion } });
-        return (await withInstalledVersion(settings, context.kube)).connectInject.compatibilityVersion;
+        const { connectInject } = await withInstalledVersion(settings, context.kube);
+        return `${connectInject.compatibilityVersion} ${connectInject.sameName}`;
       };
-      expect(await versionWith('')).toBe('0.3');
+      expect(await versionWith('')).toBe('0.3 suffix');
       await rig.kube.patch(SECRETS, { namespace, name: 'lictor-ca' }, { metadata: { annotations: null } });
-      expect([await versionWith(''), await versionWith('0.3')]).toEqual(['0.2', '0.3']);
+      expect([await versionWith(''), await versionWith('0.3')]).toEqual(['0.2 refuse', '0.3 refuse']);
     });
 
     it("uses the user's Secrets, and names one that it cannot use", async () => {

@@ -27,6 +27,7 @@ import { runGateways } from '../../packages/kubernetes/src/gateway/run-gateways.
 import { DISCOVERY_INTERVAL_MS } from '../../packages/kubernetes/src/gateway/served-kinds.ts';
 import { recordPrefixOf } from '../../packages/kubernetes/src/identity/records.ts';
 import { dataplaneContainer } from '../../packages/kubernetes/src/inject/dataplane-container.ts';
+import { NameTable } from '../../packages/kubernetes/src/identity/name-table.ts';
 import { planPod } from '../../packages/kubernetes/src/pods/pod-plan.ts';
 import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
 import type { LictorClient } from '../../packages/sdk/src/index.ts';
@@ -310,7 +311,10 @@ describe.runIf(hasKubernetes())('gateways', () => {
 
   function registrationOf(pod: Pod): unknown {
     const surroundings = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'any', settings: settingsWith() };
-    const { instances, problems } = planPod({ ...pod, status: { podIP: '10.1.0.1' } }, surroundings);
+    const { instances, problems } = planPod(
+      { ...pod, status: { podIP: '10.1.0.1' } },
+      { ...surroundings, names: new NameTable(surroundings.settings) },
+    );
     return problems[0] ?? instances[0];
   }
 });

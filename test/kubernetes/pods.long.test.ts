@@ -178,6 +178,35 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     expect((await logIn(bystander)).ServiceIdentities).toEqual([{ ServiceName: bystander.metadata.name }]);
   });
 
+  it('gives a name a suffix in a second namespace, which keeps it through a new leader and after the first has gone', async () => {
+    const values = { connectInject: { sameName: 'suffix' } };
+    const first = await lead();
+    const [staging, prod] = [await addNamespace(), await addNamespace()];
+    const old = await addPod('ledger', { namespace: staging });
+    await soon(() => health('ledger')).toHaveLength(1);
+    first.stop();
+
+    const second = await lead(values);
+    const caller = await addPod('clerk', { namespace: prod, annotations: { 'connect-service-upstreams': 'ledger:1234' } });
+    const pod = await addPod('ledger', { namespace: prod });
+    const suffixed = `ledger--${prod}`;
+    await soon(() => health(suffixed)).toHaveLength(1);
+    expect((await logIn(old)).ServiceIdentities).toEqual([{ ServiceName: 'ledger' }]);
+    expect((await logIn(pod)).ServiceIdentities?.map(({ ServiceName }) => ServiceName).sort()).toEqual(['clerk', suffixed]);
+    await soon(async () => (await servers.health.connect('clerk')).value[0]?.Service.Proxy.Upstreams?.[0]?.DestinationName).toBe(suffixed);
+    second.stop();
+
+    await rig.kube.delete(PODS, old.metadata);
+    await lead(values);
+    const records = async () => (await servers.kv.list('lictor/')).value.map(({ Key }) => Key.split('/').slice(3).join('/'));
+    expect(await records()).toContain('namespaces/ledger');
+    await inARound(records).not.toContain('namespaces/ledger');
+    await setStatus(pod, runningAt(pod.status?.podIP ?? '', false));
+    await soon(() => health(suffixed)).toEqual([`ledger-${suffixed} critical`]);
+    for (const { metadata } of [caller, pod]) await rig.kube.delete(PODS, metadata);
+    await soon(() => health(suffixed)).toEqual([]);
+  });
+
   it('lets namespaces share a name when the values say so', async () => {
     await lead({ connectInject: { sameName: 'share' } });
     const pods = [await addPod('twin', { namespace: await addNamespace() }), await addPod('twin', { namespace: await addNamespace() })];

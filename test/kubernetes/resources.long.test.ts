@@ -68,6 +68,29 @@ describe.runIf(hasKubernetes())('the custom resources', () => {
     await vi.waitFor(() => Promise.all(RESOURCE_KINDS.map((type) => rig.kube.list(type))), { timeout: 60_000 });
   });
 
+  it('keeps an entry for each namespace, and follows a source into the namespace of its resource', async () => {
+    control({ connectInject: { sameName: 'suffix' } });
+    const [staging, prod, tools] = [await rig.namespace(), await rig.namespace(), await rig.namespace()];
+    const spec = { destination: { name: 'ledger' }, sources: [{ name: 'clerk', action: 'allow' }] };
+    const created = [];
+    for (const [kind, namespace] of [
+      ['ServiceDefaults', tools],
+      ['ServiceIntentions', staging],
+      ['ServiceIntentions', prod],
+    ] as const) {
+      created.push(await create(kind, 'clerk', kind === 'ServiceDefaults' ? {} : spec, { namespace }));
+      await created.at(-1)?.becomes('True');
+    }
+    expect((await created[2]?.get())?.status?.conditions?.[0]?.message).toContain(`add "namespace: ${tools}"`);
+    const sourcesOf = async (name: string): Promise<unknown> => (await entryOf('service-intentions', name))?.['Sources'];
+    expect(await sourcesOf(`ledger--${prod}`)).toMatchObject([{ Name: 'clerk' }]);
+    created.push(await create('ServiceDefaults', 'clerk', {}, { namespace: prod }));
+    await expect.poll(() => sourcesOf(`ledger--${prod}`)).toMatchObject([{ Name: `clerk--${prod}` }]);
+    await expect.poll(() => sourcesOf('ledger')).toMatchObject([{ Name: `clerk--${staging}` }]);
+    await Promise.all(created.map((each) => each.delete().then(() => each.becomes('gone'))));
+    expect(await sourcesOf(`ledger--${prod}`)).toBeUndefined();
+  });
+
   it('settles in any order of arrival and deletion', async () => {
     control();
     const splitter = await create('ServiceSplitter', 'shop', { splits: [{ weight: 100 }] });

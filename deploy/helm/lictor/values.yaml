@@ -150,9 +150,10 @@ connectInject:
   proxy: builtin
   # The version whose defaults new pods get: "0.2" or "0.3". Default: the one that has installed the release, so that an upgrade changes none.
   compatibilityVersion: ""
-  # What happens when two namespaces use one service name. "refuse" keeps the pods of the second out of the mesh, "share" makes them one
-  # service, and "prefix" names every service NAMESPACE-NAME.
-  sameName: refuse
+  # What happens when two namespaces use one service name. "suffix" names the second NAME--NAMESPACE, and lets each resource mean the services
+  # of its own namespace. "refuse" keeps the pods of the second out of the mesh, "share" makes them one service, and "prefix" names every
+  # service NAMESPACE-NAME. Default: "suffix", or "refuse" in a release that 0.2 has installed.
+  sameName: ""
   # The namespaces in which pods are injected. A denial wins. kube-system and kube-public are always left out.
   k8sAllowNamespaces: ["*"]
   k8sDenyNamespaces: []

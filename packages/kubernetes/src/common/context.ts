@@ -19,3 +19,15 @@ export interface ControllerContext extends KubeDeps {
  * with outages of either side itself, and a rejection before the signal aborts ends the process.
  */
 export type LeaderTask = (context: ControllerContext) => Promise<void>;
+
+/** Returns a function that gives all parts of a leader's term the same object, and creates it for the first that asks. */
+export function oncePerTerm<Context extends Pick<ControllerContext, 'signal'>, T>(
+  create: (context: Context) => T,
+): (context: Context) => T {
+  const byTerm = new WeakMap<AbortSignal, T>();
+  return (context) => {
+    const shared = byTerm.get(context.signal) ?? create(context);
+    byTerm.set(context.signal, shared);
+    return shared;
+  };
+}

@@ -62,11 +62,6 @@ export function releaseLabels({ release }: Settings): Readonly<Record<string, st
   };
 }
 
-/** Returns the name in the mesh of a Service, a Gateway or a workload. */
-export function meshNameOf({ connectInject }: Settings, namespace: string, name: string): string {
-  return connectInject.sameName === 'prefix' ? `${namespace}-${name}` : name;
-}
-
 /** Returns the node of the catalog that has the pods of a node of Kubernetes. */
 export function catalogNodeOf(nodeName: string): string {
   return `${nodeName}-virtual`;

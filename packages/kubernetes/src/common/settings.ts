@@ -46,7 +46,7 @@ const connectInject = object({
   default: boolean(),
   proxy: oneOf('builtin', 'envoy'),
   compatibilityVersion: oneOf('', ...COMPATIBILITY_VERSIONS),
-  sameName: oneOf('refuse', 'share', 'prefix'),
+  sameName: oneOf('refuse', 'share', 'prefix', 'suffix', ''),
   k8sAllowNamespaces: list(string()),
   k8sDenyNamespaces: list(string()),
   envoyExtraArgs: string(),

@@ -2,7 +2,7 @@ import { joinHostPort } from '@lictor/base';
 import { isHttpLike, type RouteBackend, usesHttp2 } from '@lictor/mesh/internal';
 import type { Pod, Service } from '../api/resources.ts';
 import { parsePodOptions } from '../common/annotations.ts';
-import { GROUP, meshNameOf } from '../common/names.ts';
+import { GROUP } from '../common/names.ts';
 import { clusterIpOf, meshServiceBehind } from '../pods/mesh-services.ts';
 import { byAge, isFinished } from '../pods/objects.ts';
 import { protocolOfPort } from '../pods/protocols.ts';
@@ -65,14 +65,14 @@ function resolveService(
 
 /** Returns the service of the mesh behind a port, or the Service's address if its pods are outside. A text says why there is neither. */
 function locate(view: View, service: Service, port: ServicePort): RouteBackend | string {
-  const { mesh, settings } = view;
+  const { mesh, names, settings } = view;
   const { name, namespace = '' } = service.metadata;
   // Pods choose their names. While there are none, the names are those that a pod without annotations would most likely get.
   const pod = oldestPodOf(view, service);
   const usual = port === tcpPortsOf(service)[0] ? name : `${name}-${port.name}`;
   const own = pod ? meshServiceBehind(service, port.port, pod, mesh.servicesOf(pod), parsePodOptions(pod, settings).options)?.name : usual;
   if (own === undefined) return `the pods of the Service ${name} have no service in the mesh for its port ${port.port}`;
-  const Name = meshNameOf(settings, namespace, own);
+  const Name = names.meshNameOf(namespace, own);
   const holder = settings.connectInject.sameName === 'share' ? namespace : mesh.holderOf(Name);
   if (holder === namespace) return { Name, Address: '' };
   if (pod === undefined && settings.connectInject.compatibilityVersion !== '0.2') return locateOutside(service, port);
@@ -122,10 +122,12 @@ function oldestPodOf({ mesh }: View, service: Service): Pod | undefined {
 }
 
 /** A MeshService names any service of the mesh on purpose, and only intentions limit it. */
-function resolveMeshService({ objects }: View, target: Target, field: string): string | Problem {
+function resolveMeshService({ objects, names }: View, target: Target, field: string): string | Problem {
   const found = objects.MeshService.get(target);
   if (found === undefined) return new Problem('BackendNotFound', field, describeMissing('MeshService', target));
   if (found.spec?.peer)
     return unsupported(field, `the MeshService ${target.name} has spec.peer: redirect its service by a ServiceResolver`);
-  return found.spec?.name || new Problem('BackendNotFound', field, `the MeshService ${target.name} has no spec.name`);
+  const { name = '' } = found.spec ?? {};
+  if (names.namespacesOf(name).has(target.namespace)) return names.meshNameOf(target.namespace, name);
+  return name || new Problem('BackendNotFound', field, `the MeshService ${target.name} has no spec.name`);
 }

@@ -1,6 +1,5 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import { keyOf } from '../api/resources.ts';
-import { meshNameOf } from '../common/names.ts';
 import { problemOfName } from '../identity/claim.ts';
 import { byAge } from '../pods/objects.ts';
 import { classOf, isOwnClass, parametersOf } from './classes.ts';
@@ -38,14 +37,15 @@ export interface CheckedListenerSet {
   readonly refusal: Problem | undefined;
 }
 
-/** Checks the Gateways of Lictor's classes. Of those that have one name in the mesh, only the oldest is accepted. */
+/** Checks the Gateways of Lictor's classes, and holds their names. Of those that have one name in the mesh, only the oldest is accepted. */
 export function* checkGateways(view: View): Steps<CheckedGateway[]> {
   const owners = new Map<string, Gateway>();
   const setsByGateway = Map.groupBy(view.objects.ListenerSet.list().toSorted(byAge), parentKeyOf);
   const checked = yield* mapInSteps(view.objects.Gateway.list().toSorted(byAge), (object) => {
     const gatewayClass = classOf(view, object);
     if (gatewayClass === undefined || !isOwnClass(gatewayClass) || object.metadata.deletionTimestamp !== undefined) return [];
-    const meshName = meshNameOf(view.settings, namespaceOf(object), object.metadata.name);
+    const meshName = view.names.meshNameOf(namespaceOf(object), object.metadata.name);
+    view.names.hold(namespaceOf(object), meshName);
     const nameProblem = findNameProblem(view, object, meshName, owners.get(meshName));
     if (nameProblem === undefined) owners.set(meshName, object);
     const parameters = parametersOf(view, gatewayClass);

@@ -3,9 +3,11 @@ import { SliceQueue } from '@lictor/base/system';
 import { WorkQueue } from '../api/work-queue.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { nameStoreOf } from '../identity/name-store.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { followMeshFacts } from './mesh-facts.ts';
 import { ObjectWriter } from './object-writer.ts';
+import { namespaceOf } from './objects.ts';
 import { ServedKinds } from './served-kinds.ts';
 import { translate } from './translate.ts';
 import type { View } from './view.ts';
@@ -30,7 +32,10 @@ export async function runGateways(context: ControllerContext): Promise<void> {
     // The mesh changes all the time, and means nothing in a cluster without Gateways.
     if (kinds.objects.Gateway.list().length > 0) replan();
   };
-  const known = Promise.all([followMeshFacts(clusterId, context, onMeshChange), kinds.synced]);
+  const names = nameStoreOf(context);
+  names.addUser(() => kinds.objects.Gateway.list().map((each) => names.table.meshNameOf(namespaceOf(each), each.metadata.name)));
+  names.table.onChange(onMeshChange);
+  const known = Promise.all([followMeshFacts(clusterId, context, onMeshChange), kinds.synced, names.loaded]);
   replan();
   await known;
 
@@ -42,6 +47,7 @@ export async function runGateways(context: ControllerContext): Promise<void> {
       serverCaPem,
       objects: kinds.objects,
       mesh,
+      names: names.table,
       outcomeOf: (entry) => entries.outcomeOf(entry),
       refusalOf: (kind, name) => objects.refusalOf(kind, name),
     };

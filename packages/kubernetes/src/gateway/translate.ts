@@ -133,7 +133,7 @@ function removals(view: View): Steps<Write[]> {
 
 /** Without a workload, the objects that exist stay as they are, so that a mistake in a Gateway does not cost it its address. */
 function planWorkload(view: View, checked: CheckedGateway): Workload | Problem | undefined {
-  const { object: gateway, parameters, refusal } = checked;
+  const { object: gateway, meshName, parameters, refusal } = checked;
   // A listener without its certificate has a port, because getting the certificate may need the Gateway's address.
   const byPort = Map.groupBy(
     allListenersOf(checked).filter((listener) => listener.refusal === undefined),
@@ -149,7 +149,7 @@ function planWorkload(view: View, checked: CheckedGateway): Workload | Problem |
   if (taken !== undefined) return new Problem('Invalid', 'metadata.name', `a ${taken} of this name exists, and is not the Gateway's`);
   // The listeners of different sets may have the same name, which two ports cannot.
   const ports = new Map([...byPort].map(([port, [first]]) => [port, first?.isOfSet === false ? first.spec.name : '']));
-  return workloadOf({ settings, serverCaPem, gateway, parameters, ports, running: objects.Deployment.get(gateway.metadata) });
+  return workloadOf({ settings, serverCaPem, gateway, meshName, parameters, ports, running: objects.Deployment.get(gateway.metadata) });
 }
 
 function progressOf(view: View, name: ObjectName, entries: readonly WantedEntry[], ofWorkload: Problem | undefined): Progress {

@@ -9,6 +9,7 @@ import type {
   Service,
   ServiceAccount,
 } from '../api/resources.ts';
+import type { NameTable } from '../identity/name-table.ts';
 import type { Installation } from '../inject/dataplane-container.ts';
 import type { EntryOutcome } from '../resources/entry-keeper.ts';
 import type {
@@ -72,6 +73,7 @@ export interface MeshFacts {
 export interface View extends Installation {
   readonly objects: { readonly [Kind in keyof Kinds]: Objects<Kinds[Kind]> };
   readonly mesh: MeshFacts;
+  readonly names: NameTable;
   /** Returns the outcome of the last attempt to write the entry as it is given, or undefined before the first. */
   readonly outcomeOf: (entry: GatewayEntry) => EntryOutcome | undefined;
   /** Returns why the API server has refused the last write of an object that runs a Gateway. */

@@ -1,5 +1,5 @@
 import type { Deployment, KubeObject, ObjectMeta, Service, ServiceAccount } from '../api/resources.ts';
-import { DATAPLANE, GATEWAY_KIND, GROUP, INJECT_STATUS, meshNameOf, releaseLabels } from '../common/names.ts';
+import { DATAPLANE, GATEWAY_KIND, GROUP, INJECT_STATUS, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 import { dataplaneContainer, dataplaneVolumes, type Installation } from '../inject/dataplane-container.ts';
 import type { ClassParameters } from './consul-objects.ts';
@@ -25,6 +25,7 @@ export const WORKLOAD_KINDS = ['ServiceAccount', 'Deployment', 'Service'] as con
 
 export interface WorkloadInput extends Installation {
   readonly gateway: Gateway;
+  readonly meshName: string;
   readonly parameters: ClassParameters;
   /** The ports of the Service, each with the name of its first listener. */
   readonly ports: ReadonlyMap<number, string>;
@@ -120,7 +121,7 @@ function podMetadataOf(input: WorkloadInput): Omit<ObjectMeta, 'name'> {
     ...gateway.spec.infrastructure?.annotations,
     ...injected,
     [GATEWAY_KIND]: 'api-gateway',
-    [`${GROUP}/connect-service`]: meshNameOf(settings, namespaceOf(gateway), gateway.metadata.name),
+    [`${GROUP}/connect-service`]: input.meshName,
     [`${GROUP}/transparent-proxy`]: 'false',
     [`${GROUP}/enable-metrics`]: String(metrics !== undefined),
     ...(metrics && {

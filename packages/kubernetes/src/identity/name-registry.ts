@@ -56,6 +56,11 @@ export class NameRegistry {
     if (this.#rules !== undefined) void this.#followTerminatingGateways();
   }
 
+  /** Returns the names that pods or their tokens still have. */
+  names(): Iterable<string> {
+    return this.#names.keys();
+  }
+
   /** Returns the namespace that holds the name. A free or shared name has none. */
   holderOf(name: string): string | undefined {
     return this.#names.get(name.toLowerCase())?.holder;

@@ -9,7 +9,7 @@ import { protocolOfPort } from './protocols.ts';
 
 /** One service of the mesh that a pod provides. */
 export interface ProvidedService {
-  /** The name without the prefix of `connectInject.sameName`. */
+  /** The name without the prefix or suffix of `connectInject.sameName`. */
   readonly name: string;
   /** The application's port, or 0 for a pod that only calls others. */
   readonly port: number;

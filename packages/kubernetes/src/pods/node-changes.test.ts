@@ -1,11 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { type PodSketch, podWith, runningAt, serviceWith } from '../testing/pods.ts';
+import { NameTable } from '../identity/name-table.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { fingerprintOf } from './instances.ts';
 import { changesOf, type NodeEntry, type Tenant } from './node-changes.ts';
 import { planPod } from './pod-plan.ts';
 
-const SURROUNDINGS = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'c', settings: settingsWith() };
+const SURROUNDINGS = {
+  names: new NameTable(settingsWith()),
+  services: [],
+  node: undefined,
+  holderOf: () => undefined,
+  clusterId: 'c',
+  settings: settingsWith(),
+};
 
 function tenant(uid: string, sketch: PodSketch = {}): Tenant {
   const pod = podWith('p', { account: 'web', ...sketch, metadata: { uid } });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Pod, Service } from '../api/resources.ts';
 import { podWith, serviceWith } from '../testing/pods.ts';
+import { NameTable } from '../identity/name-table.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { trimPod, trimService } from './objects.ts';
 import { planPod, type PodPlan } from './pod-plan.ts';
@@ -23,7 +24,7 @@ const WIDE = serviceWith('web', { clusterIP: '10.96.0.1', ports: TWO_PORTS });
 
 function plan(pod: Pod, { services = [], namesake, holders = {}, values }: Case = {}): PodPlan {
   const surroundings = { services: services.map(trimService), namesake, node: undefined, clusterId: 'c', settings: settingsWith(values) };
-  return planPod(trimPod(pod), { ...surroundings, holderOf: (name) => holders[name] });
+  return planPod(trimPod(pod), { ...surroundings, names: new NameTable(surroundings.settings), holderOf: (name) => holders[name] });
 }
 
 /** Returns each service as `NAME:PORT`, with its virtual address and whether it is a further port. */

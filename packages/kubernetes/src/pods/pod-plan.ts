@@ -1,8 +1,10 @@
+import type { Upstream } from '@lictor/protocol';
 import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { parsePodOptions } from '../common/annotations.ts';
-import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed, meshNameOf } from '../common/names.ts';
+import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
+import type { NameTable } from '../identity/name-table.ts';
 import type { VirtualIp } from './address-book.ts';
 import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
@@ -17,6 +19,7 @@ export interface Surroundings {
   /** The Service that has the name of the pod's account. */
   readonly namesake?: Service | undefined;
   readonly node: KubeNode | undefined;
+  readonly names: NameTable;
   readonly holderOf: (name: string) => string | undefined;
   readonly clusterId: string;
   readonly settings: Settings;
@@ -42,7 +45,7 @@ export interface PodPlan {
 export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], protocols: [], problems: [] };
 
 /** Returns what the mesh should have of a pod. */
-export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterId, settings }: Surroundings): PodPlan {
+export function planPod(pod: Pod, { services, namesake, node, names, holderOf, clusterId, settings }: Surroundings): PodPlan {
   const { namespace = '' } = pod.metadata;
   const { options, problems: invalid } = parsePodOptions(pod, settings);
   const selected = meshServicesOf(pod, services, options);
@@ -56,10 +59,13 @@ export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterI
 
   const named =
     gateway === undefined
-      ? provided.map((each) => ({ ...each, name: meshNameOf(settings, namespace, each.name) }))
+      ? provided.map((each) => ({ ...each, name: names.meshNameOf(namespace, each.name) }))
       : provided
           .slice(0, 1)
-          .map((each) => ({ ...each, name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, settings) }));
+          .map((each) => ({
+            ...each,
+            name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, names, settings),
+          }));
   const claimOf = ({ name }: ProvidedService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
   const { admitted, waiting, refusals } = admit(named, namespace, holderOf, settings);
   if (isFinished(pod)) {
@@ -67,7 +73,8 @@ export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterI
     return { ...NO_PLAN, claims: admitted.filter(({ name }) => holderOf(name) === namespace).map(claimOf) };
   }
 
-  const placement = { pod, node, options, clusterId };
+  const upstreams = options.upstreams.map((upstream) => inOwnNamespace(upstream, namespace, names));
+  const placement = { pod, node, options: { ...options, upstreams }, clusterId };
   const isHeadless = provided.some(({ fronts }) => fronts.some(({ spec }) => spec?.clusterIP === 'None'));
   const instances = (): Instance[] =>
     gateway === undefined
@@ -78,7 +85,7 @@ export function planPod(pod: Pod, { services, namesake, node, holderOf, clusterI
     claims: [...admitted, ...waiting].map(claimOf),
     needed: admitted.map(claimOf),
     instances: pod.status?.podIP ? instances() : [],
-    virtualIps: gateway === undefined ? admitted.flatMap((each) => virtualIpsOf(each, namespace, settings)) : [],
+    virtualIps: gateway === undefined ? admitted.flatMap((each) => virtualIpsOf(each, namespace, names)) : [],
     protocols: gateway === undefined ? admitted.filter(({ service }) => service !== undefined).map(voteOf) : [],
     problems: [...problems, ...refusals],
   };
@@ -94,9 +101,16 @@ function barrierOf(namespace: string, gateway: PodGateway | undefined, { release
 }
 
 /** The controller and the chart annotate a gateway with its whole name. Any other pod must not escape its namespace's prefix as a gateway. */
-function gatewayNameOf(name: string, namespace: string, settings: Settings): string {
-  const isWhole = namespace === settings.release.namespace || name.startsWith(meshNameOf(settings, namespace, ''));
-  return isWhole ? name : meshNameOf(settings, namespace, name);
+function gatewayNameOf(name: string, namespace: string, names: NameTable, { release, connectInject }: Settings): string {
+  const isWhole = namespace === release.namespace || (connectInject.sameName === 'prefix' && name.startsWith(`${namespace}-`));
+  return isWhole ? name : names.meshNameOf(namespace, name);
+}
+
+/** An upstream is the service of the pod's own namespace where there is one, and else has its name in the mesh. */
+function inOwnNamespace(upstream: Upstream, namespace: string, names: NameTable): Upstream {
+  const { DestinationName: name, DestinationType, DestinationPeer, Datacenter } = upstream;
+  const isOwn = DestinationType !== 'prepared_query' && !DestinationPeer && !Datacenter && names.namespacesOf(name).has(namespace);
+  return isOwn ? { ...upstream, DestinationName: names.meshNameOf(namespace, name) } : upstream;
 }
 
 /** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */
@@ -121,13 +135,13 @@ function admit(services: readonly ProvidedService[], namespace: string, holderOf
 
 function conflictWith(holder: string, { connectInject }: Settings): string {
   const remedy = `the namespace ${holder} holds it. Choose another name with the annotation consul.hashicorp.com/connect-service`;
-  if (connectInject.sameName === 'prefix') return remedy;
-  return `${remedy}, or set the value connectInject.sameName to "share" (one service) or "prefix" (NAMESPACE-NAME)`;
+  if (connectInject.sameName === 'prefix' || connectInject.sameName === 'suffix') return remedy;
+  return `${remedy}, or set the value connectInject.sameName to "share" (one service), "suffix" or "prefix" (one for each namespace)`;
 }
 
-function virtualIpsOf({ name, fronts }: ProvidedService, namespace: string, settings: Settings): VirtualIp[] {
+function virtualIpsOf({ name, fronts }: ProvidedService, namespace: string, names: NameTable): VirtualIp[] {
   return fronts.flatMap((service) => {
-    const isNamesake = meshNameOf(settings, namespace, service.metadata.name) === name;
+    const isNamesake = names.meshNameOf(namespace, service.metadata.name) === name;
     return clusterIpsOf(service).map((address) => ({ name, address, isNamesake }));
   });
 }

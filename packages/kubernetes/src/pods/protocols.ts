@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@lictor/base';
 import { foldName } from '@lictor/protocol/internal';
-import type { ControllerContext } from '../common/context.ts';
+import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { GRACE_MS } from '../identity/mesh-name.ts';
 
 /** The word of a pod about one of its services. An empty protocol says that its Service names none. */
@@ -29,14 +29,10 @@ export function protocolOfPort({ name = '', appProtocol }: { readonly name?: str
   return BY_HINT.get(appProtocol?.toLowerCase() ?? /^grpc-web(?=-|$)|^[^-]*/.exec(name)?.[0] ?? '') ?? '';
 }
 
-const BY_TERM = new WeakMap<AbortSignal, PortProtocols>();
-
 /** Returns the protocols of a leader's term, which the pods fill in and the keeper of service-defaults reads. */
-export function portProtocolsOf({ signal, clock }: Pick<ControllerContext, 'signal' | 'clock'>): PortProtocols {
-  const protocols = BY_TERM.get(signal) ?? new PortProtocols(clock, signal);
-  BY_TERM.set(signal, protocols);
-  return protocols;
-}
+export const portProtocolsOf = oncePerTerm(
+  ({ signal, clock }: Pick<ControllerContext, 'signal' | 'clock'>) => new PortProtocols(clock, signal),
+);
 
 /**
  * The protocol that each service of the mesh has from the ports of its Service. Proxies rebuild their listeners when it changes, so it changes

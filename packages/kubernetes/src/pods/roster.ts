@@ -3,9 +3,11 @@ import { SliceQueue } from '@lictor/base/system';
 import type { Informer } from '../api/informer.ts';
 import { type EndpointSlice, keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
-import { catalogNodeOf } from '../common/names.ts';
+import { catalogNodeOf, GROUP } from '../common/names.ts';
 import { SetIndex } from '../common/set-index.ts';
 import { NameRegistry } from '../identity/name-registry.ts';
+import { nameStoreOf } from '../identity/name-store.ts';
+import type { LocalName } from '../identity/name-table.ts';
 import { CatalogWriter, type Tenants } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
 import { accountOf } from './mesh-services.ts';
@@ -61,15 +63,20 @@ export class Roster implements Tenants {
   async start(): Promise<void> {
     const { pods, services, slices, nodes } = this.#sources;
     const { signal } = this.#context;
+    const store = nameStoreOf(this.#context);
+    let isPlanned = false;
+    store.addUser(() => (isPlanned ? this.#names.names() : undefined));
     services.onChange((current, previous) => this.#onService(current, previous));
     slices.onChange((current, previous) => this.#selection.replaceSlice(current, previous).forEach((key) => this.#touch(key)));
     nodes.onChange((current, previous, name) => this.#onNode(current, previous, name));
     pods.onChange((_current, _previous, key) => this.#touch(key));
-    await Promise.all([pods.synced, services.synced, slices.synced, nodes.synced, this.#names.start()]);
+    await Promise.all([pods.synced, services.synced, slices.synced, nodes.synced, store.loaded, this.#names.start()]);
+    store.table.onChange((changed, meshName) => changed.name !== meshName && this.#touchCallersOf(changed));
     // Of two namespaces that want a name without a record, the one with the oldest pod gets it.
     this.#stale.clear();
     for (const { metadata } of pods.list().sort(byAge)) this.#stale.add(keyOf(metadata));
     await this.#slices.run(this.#planStale(), signal);
+    isPlanned = true;
     this.#planSoon = coalesce(() => this.#slices.runNow(this.#planStale(), signal).catch(() => undefined));
     this.#planSoon();
     this.#catalog.start();
@@ -117,6 +124,11 @@ export class Roster implements Tenants {
     for (const { pod } of this.#byNode.get(node)) this.#touch(keyOf(pod.metadata));
   }
 
+  #touchCallersOf({ namespace, name }: LocalName): void {
+    for (const { metadata } of this.#sources.pods.list(namespace))
+      if (metadata.annotations?.[`${GROUP}/connect-service-upstreams`]?.includes(name)) this.#touch(keyOf(metadata));
+  }
+
   #touch(key: string): void {
     this.#stale.add(key);
     this.#planSoon();
@@ -137,6 +149,7 @@ export class Roster implements Tenants {
   #plan(key: string): void {
     const pod = this.#sources.pods.get(nameOfKey(key));
     const { claims, needed, instances, virtualIps, protocols } = pod === undefined ? NO_PLAN : this.#planOf(pod);
+    for (const { namespace, name } of claims) nameStoreOf(this.#context).table.hold(namespace, name);
     this.#names.setClaims(key, claims);
     const previous = this.#members.get(key);
     this.#selection.replacePod(pod, previous?.pod);
@@ -158,6 +171,7 @@ export class Roster implements Tenants {
       namesake: accountOf(pod) !== 'default' && selects(namesake) ? namesake : undefined,
       services: this.#selection.servicesOf(pod),
       node: this.#nodeOf(pod),
+      names: nameStoreOf(this.#context).table,
       holderOf: (name) => this.#names.holderOf(name),
       clusterId: this.#sources.clusterId,
       settings,

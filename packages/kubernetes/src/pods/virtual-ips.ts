@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { WorkQueue } from '../api/work-queue.ts';
 import { readClusterId } from '../common/cluster-id.ts';
-import type { ControllerContext } from '../common/context.ts';
+import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { Records } from '../identity/records.ts';
 import { AddressBook, type VirtualIp } from './address-book.ts';
@@ -18,14 +18,8 @@ export interface AddressSource {
   complete(): void;
 }
 
-const BY_TERM = new WeakMap<AbortSignal, VirtualIps>();
-
 /** Returns the one writer of a leader's term. A write replaces all addresses of a service, so two writers would undo each other's work. */
-export function virtualIpsOf(context: ControllerContext): VirtualIps {
-  const writer = BY_TERM.get(context.signal) ?? new VirtualIps(context);
-  BY_TERM.set(context.signal, writer);
-  return writer;
-}
+export const virtualIpsOf = oncePerTerm((context: ControllerContext) => new VirtualIps(context));
 
 /** Keeps the ClusterIPs of each service among its manual virtual IPs. It records which those are, and leaves the others as they are. */
 class VirtualIps {

@@ -4,11 +4,13 @@ import type { KubeApi } from '../api/kube-api.ts';
 import { keyOf } from '../api/resources.ts';
 import type { AdmissionHandler } from '../common/admission.ts';
 import type { Settings } from '../common/settings.ts';
+import { NameTable } from '../identity/name-table.ts';
 import { describeRival } from './claims.ts';
 import { claimedNameOf, readEntry } from './entry-spec.ts';
 import { ENTERPRISE_KINDS, ENTRY_KINDS, type EntryResourceKind, PEERING_KINDS, REGISTRATIONS, type Resource } from './kinds.ts';
 import { readPeering } from './peering-spec.ts';
 import { readRegistration } from './registration-spec.ts';
+import { resolveServiceNames, subjectOf } from './service-names.ts';
 
 export interface AdmissionDeps {
   readonly kube: Pick<KubeApi, 'list'>;
@@ -39,8 +41,11 @@ async function findProblems(
   const isThisKind = (candidate: { readonly kind: string }): boolean => candidate.kind === kind;
   const entryKind = ENTRY_KINDS.find(isThisKind);
   if (entryKind !== undefined) {
-    const { problems } = readEntry(entryKind, resource);
-    return problems ?? (before === undefined ? findEntryRivals(entryKind, resource, deps) : findMove(entryKind, resource, before));
+    // Only the leader knows which namespace has which name, and the validity of a spec does not depend on that.
+    const names = new NameTable(deps.settings);
+    const resolved = resolveServiceNames(entryKind, resource, names);
+    const { problems } = readEntry(entryKind, resolved.resource, resolved.problems);
+    return problems ?? (before === undefined ? findEntryRivals(entryKind, resource, names, deps) : findMove(entryKind, resource, before));
   }
   if (PEERING_KINDS.some(isThisKind))
     return readPeering(resource).problems ?? (before === undefined ? findPeeringRivals(kind, resource, deps) : []);
@@ -54,12 +59,13 @@ function findMove(kind: EntryResourceKind, resource: Resource, before: Resource)
   return [`spec.destination.name: cannot change from ${JSON.stringify(name)}: create a resource for the new destination`];
 }
 
-async function findEntryRivals(kind: EntryResourceKind, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
+async function findEntryRivals(kind: EntryResourceKind, resource: Resource, names: NameTable, { kube }: AdmissionDeps): Promise<string[]> {
   const name = claimedNameOf(kind, resource);
   const field = kind.entryKind === 'service-intentions' ? 'spec.destination.name' : 'metadata.name';
   const { items } = await kube.list(kind, field === 'metadata.name' ? { fieldSelector: `metadata.name=${name}` } : {});
   return items
     .filter((other) => isSameName(claimedNameOf(kind, other), name) && isRival(other, resource))
+    .filter((other) => subjectOf(kind, other, names)?.namespace === subjectOf(kind, resource, names)?.namespace)
     .map((other) => `${field}: ${describeRival(kind.kind, other)}`);
 }
 

@@ -34,7 +34,7 @@ const DIFFERENCES: Readonly<Partial<Record<ConfigEntryKind, Readonly<Record<stri
     Sources: { with: TENANCY, without: ['Precedence', 'Type', 'LegacyID', 'LegacyMeta', 'LegacyCreateTime', 'LegacyUpdateTime'] },
   },
   'service-resolver': { Redirect: { with: TENANCY }, Failover: { with: { Namespace: string() } }, 'Failover.Targets': { with: TENANCY } },
-  'service-router': { 'Routes.Destination': { with: TENANCY } },
+  'service-router': { 'Routes.Destination': { with: TENANCY }, 'Routes.Destination.Splits': { with: TENANCY } },
   'service-splitter': { Splits: { with: TENANCY } },
   'terminating-gateway': { Services: { with: { Namespace: string() } } },
 };
@@ -60,12 +60,12 @@ export function claimedNameOf({ entryKind }: EntryResourceKind, { metadata, spec
 }
 
 /** Converts a resource to its config entry, and checks it as the servers do, apart from its fit with other entries. */
-export function readEntry(kind: EntryResourceKind, resource: Resource): Reading<Fields> {
+export function readEntry(kind: EntryResourceKind, resource: Resource, knownProblems: readonly string[] = []): Reading<Fields> {
   const { entryKind, fixedName } = kind;
   const name = claimedNameOf(kind, resource);
   if (fixedName !== undefined && name !== fixedName) return { problems: [`metadata.name: must be "${fixedName}"`] };
   if (name === '') return { problems: ['spec.destination.name: is required'] };
-  const problems: string[] = [];
+  const problems = [...knownProblems];
   const fields = convert(configEntryTypeOf(entryKind), resource.spec ?? {}, { kind: entryKind, block: '', field: 'spec', problems });
   const entry = { Kind: entryKind, ...(entryKind !== 'mesh' && { Name: name }), ...(fields as Fields) };
   if (problems.length === 0) problems.push(...findEntryProblems(entryKind, entry));

@@ -11,10 +11,11 @@ export function mayTakeEntry(resource: Resource, author: EntryAuthor, isEqual: b
   return author === 'consul-k8s' || (isEqual && wantsMigration(resource)) || (author === 'person' && holdsEntry(resource));
 }
 
-export function syncVerdictOf(resource: Resource, outcome: EntryOutcome): SyncVerdict {
-  if (outcome.state === 'synced') return { isSynced: true, wasWritten: outcome.wasWritten };
+export function syncVerdictOf(resource: Resource, outcome: EntryOutcome, notes: readonly string[] = []): SyncVerdict {
+  if (outcome.state === 'synced')
+    return { isSynced: true, wasWritten: outcome.wasWritten, ...(notes.length > 0 && { message: notes.join('; ') }) };
   if (outcome.state === 'failed') return failure('ConsulAgentError', outcome.message);
-  const written = `the config entry was written ${outcome.author === 'person' ? 'outside of Kubernetes' : 'by another cluster'}`;
+  const written = `the config entry was written ${outcome.author === 'person' ? 'outside of Kubernetes' : 'by another cluster, or for a route of the Gateway API'}`;
   // Federated clusters often apply the same manifests, and each of them sees the one entry that they share.
   if (outcome.isEqual) return { isSynced: true, wasWritten: false, reason: 'ExternallyManagedConfig', message: `${written}, and is equal` };
   if (wantsMigration(resource))

@@ -34,7 +34,8 @@ function fieldOf(steps: readonly string[]): string {
 /** Manifests that were written for Consul Enterprise work as long as they name only the default namespace and partition. */
 export function findTenancyProblems(field: string, value: unknown): string[] {
   if (value === undefined || value === '' || value === 'default') return [];
-  return [`${field}: must be "default" or absent, because namespaces and partitions are features of Consul Enterprise`];
+  const remedy = field.endsWith('.namespace') ? '. With connectInject.sameName "suffix", a service of this cluster can have one' : '';
+  return [`${field}: must be "default" or absent, because namespaces and partitions are features of Consul Enterprise${remedy}`];
 }
 
 export function findMissing(fields: Readonly<Record<string, string>>): string[] {

@@ -1,11 +1,12 @@
 import { SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
-import { meshNameOf } from '../common/names.ts';
+import { nameStoreOf } from '../identity/name-store.ts';
 import type { VirtualIp } from '../pods/address-book.ts';
 import { clusterIpOf } from '../pods/mesh-services.ts';
 import { virtualIpsOf } from '../pods/virtual-ips.ts';
 import { Claims } from './claims.ts';
 import { ENTRY_KINDS } from './kinds.ts';
+import { holdEntryName } from './service-names.ts';
 import { syncedConditionOf } from './status.ts';
 
 const CHAIN_KINDS = ENTRY_KINDS.filter(({ entryKind }) => ['service-router', 'service-splitter', 'service-resolver'].includes(entryKind));
@@ -15,11 +16,12 @@ const CHAIN_KINDS = ENTRY_KINDS.filter(({ entryKind }) => ['service-router', 'se
  * proxies otherwise learn that address only from instances, and a service that merely leads to others has none.
  */
 export async function followVirtualIps(context: ControllerContext): Promise<void> {
-  const { informers, settings } = context;
+  const { informers } = context;
+  const { table: names, loaded } = nameStoreOf(context);
   const addresses = virtualIpsOf(context).addSource();
   const services = informers.of(SERVICES);
   const sources = CHAIN_KINDS.map((kind) => ({ kind, resources: informers.of(kind) }));
-  await Promise.all([services.synced, ...sources.map(({ resources }) => resources.synced)]);
+  await Promise.all([loaded, services.synced, ...sources.map(({ resources }) => resources.synced)]);
   const claims = new Claims();
   const offered = new Map<string, readonly VirtualIp[]>();
 
@@ -28,7 +30,7 @@ export async function followVirtualIps(context: ControllerContext): Promise<void
     // The holder keeps its address while it is out of sync, because its last entry is still in effect.
     const owners = [holder ?? [], rivals.filter(({ resource }) => syncedConditionOf(resource)?.status === 'True')].flat();
     const offers = [...new Set(owners.map(({ resource }) => resource.metadata.namespace ?? ''))]
-      .flatMap((namespace) => services.list(namespace).filter(({ metadata }) => meshNameOf(settings, namespace, metadata.name) === name))
+      .flatMap((namespace) => services.list(namespace).filter(({ metadata }) => names.meshNameOf(namespace, metadata.name) === name))
       .flatMap((service) => clusterIpOf(service) ?? [])
       .map((address) => ({ name, address, isNamesake: true }));
     addresses.replace(offers, offered.get(name) ?? []);
@@ -38,10 +40,10 @@ export async function followVirtualIps(context: ControllerContext): Promise<void
     addresses.touch(name);
   };
 
-  for (const { kind, resources } of sources) claims.follow(kind, resources, ({ metadata }) => metadata.name, update);
+  for (const { kind, resources } of sources) claims.follow(kind, resources, (resource) => holdEntryName(kind, resource, names), update);
   services.onChange((current, previous) => {
     const { namespace = '', name = '' } = (current ?? previous)?.metadata ?? {};
-    update(meshNameOf(settings, namespace, name));
+    update(names.meshNameOf(namespace, name));
   });
   addresses.complete();
 }

@@ -5,6 +5,7 @@ import type { ConfigEntry } from '@lictor/protocol';
 import type { EdgeConfig, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { type EndpointSlice, keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
 import type { Settings } from '../../common/settings.ts';
+import { NameTable } from '../../identity/name-table.ts';
 import { PodSelection } from '../../pods/selection.ts';
 import type { EntryOutcome } from '../../resources/entry-keeper.ts';
 import { settingsWith } from '../../testing/settings.ts';
@@ -152,6 +153,7 @@ export class World {
     return {
       settings: this.#settings,
       serverCaPem: 'PEM',
+      names: new NameTable(this.#settings),
       objects: new Proxy({}, { get: (_, kind: string) => objectsOf(kind) }) as View['objects'],
       mesh: {
         protocolOf: (service) => this.protocols.get(service) ?? 'tcp',
