@@ -59,6 +59,17 @@ describe.each(PROXIES)('with %s proxies', (kind) => {
         route({ PathExact: '/old/start' }, { PrefixRewrite: '/home' }),
         route({ PathPrefix: '/old/' }, { PrefixRewrite: '/' }),
         route({ PathExact: '/edited' }, edits('api-v2')),
+        route({ PathRegex: '/whole/.*' }, { PathRewrite: '/one', HostRewrite: 'inner.example' }),
+        route(
+          { PathExact: '/split' },
+          {
+            ServiceSubset: '',
+            Splits: ['v1', 'v2'].map((ServiceSubset) => ({ ServiceSubset, Weight: 1, ...edits(`api-${ServiceSubset}`) })),
+          },
+        ),
+        route({ PathPrefix: '/moved/' }, { ServiceSubset: '', PrefixRewrite: '/here/', Redirect: { StatusCode: 308 } }),
+        route({ PathExact: '/secure' }, { ServiceSubset: '', Redirect: { Scheme: 'https', Hostname: 'example.org' } }),
+        route({ PathExact: '/gone' }, { ServiceSubset: '', DirectResponse: { StatusCode: 410 } }),
       ];
       await mesh.write({ Kind: 'service-router', Name: 'api', Routes });
       await until(async () => (await ask(port, '/exact')).app === 'api-v2', 'the router applies');
@@ -77,6 +88,35 @@ describe.each(PROXIES)('with %s proxies', (kind) => {
     });
 
     it('edits the headers of request and response', () => expectEdits('/edited'));
+
+    it('replaces the host, and the whole path after a regular expression', async () => {
+      expect(await ask(port, '/whole/a/b?c')).toMatchObject({ target: '/one?c', received: { host: 'inner.example' } });
+    });
+
+    it('splits the requests of one route', async () => {
+      for (const app of ['api-v1', 'api-v2']) await expect.poll(() => ask(port, '/split')).toMatchObject({ app });
+      await expectEdits('/split');
+    });
+
+    it.each([
+      ['/moved/a?b', 308, 'http://api:81/here/a?b'],
+      ['/secure', 302, 'https://example.org/secure'],
+      ['/gone', 410, undefined],
+    ])('answers %s itself', async (target, status, location) => {
+      const answer = await ask(port, target, { headers: { host: 'api:81' } });
+      expect([answer.status, answer.headers.location]).toEqual([status, location]);
+    });
+
+    it.each([
+      [{ Splits: [{ Weight: 1, ServiceSubset: 'v9' }] }, 'subset'],
+      [{ Splits: [{ Weight: 0 }] }, 'Weight of at least 1'],
+      [{ Service: 'api', Redirect: { Port: 81 } }, 'at most one of'],
+      [{ Redirect: { Hostname: 'a\r\nb' } }, 'must be a DNS hostname'],
+      [{ PathRewrite: '/a' }, 'without configuring PathRegex'],
+      [{ DirectResponse: { StatusCode: 101 } }, 'from 400 to 599'],
+    ])('is refused with the destination %j', async (Destination, problem) => {
+      await expect(mesh.write({ Kind: 'service-router', Name: 'api', Routes: [{ Destination }] })).rejects.toThrow(problem);
+    });
 
     it('goes on working when an entry that would break it is refused', async () => {
       await expect(mesh.write({ Kind: 'service-resolver', Name: 'api' })).rejects.toThrow('subset');

@@ -96,6 +96,9 @@ export {
   READABLE_BY_GATEWAY,
   reconcileGateways,
   withoutPort,
+  inOrderOfRank,
+  rankedRulesOf,
+  routeRedirectOf,
 } from './edge/index.ts';
 export {
   DEFAULT_BACK_OFF_MS,

@@ -9,7 +9,7 @@ const FAST = "-gcflags='all=-N -l -dwarf=false' -ldflags='-s -w'";
 
 /**
  * Builds the program `suite` in a folder. Returns the folder of the API's experimental definitions, which alone have `retry`, and an archive
- * with the echo server under the names of the images that the suite's manifests ask for.
+ * with the echo servers under the names of the images that the suite's manifests ask for.
  */
 export async function buildSuite(folder: string): Promise<{ readonly definitions: string; readonly image: string }> {
   const script = `export CGO_ENABLED=0
@@ -18,8 +18,16 @@ export async function buildSuite(folder: string): Promise<{ readonly definitions
     go get -t ${API}@${VERSION} ${API}/conformance@${VERSION} ${API}/conformance/echo-basic@${VERSION}
     go build ${FAST} -o . ${API}/conformance/echo-basic
     go test ${FAST} -vet=off -c -o suite ${API}/conformance
-    names=$(grep -rhoP 'image: \\K\\S*/echo-basic:\\S+' "$(source_of ${API}/conformance)"/{base,tests} | sort -u)
-    for name in $names; do tar -c echo-basic | docker import -c 'ENTRYPOINT ["/echo-basic"]' -c 'USER 65532:65532' - "$name" >&2; done
+    go build ${FAST} -o client ${import.meta.dirname}/mesh-echo.go
+    names=
+    image() {
+      for name in $(grep -rhoP "image: \\K\\S*/$1:\\S+" "$(source_of ${API}/conformance)"/{base,mesh,tests} | sort -u); do
+        tar -c $2 | docker import -c "ENTRYPOINT [$3]" -c 'ENV PATH=/' -c 'USER 65532:65532' - "$name" >&2
+        names+=" $name"
+      done
+    }
+    image echo-basic echo-basic '"/echo-basic"'
+    image echo-advanced client '"/client", "serve"'
     docker save --output image.tar $names
     docker rmi $names >&2
     source_of ${API}`;

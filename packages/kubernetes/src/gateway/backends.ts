@@ -35,6 +35,16 @@ export function resolveBackend(view: View, from: Referrer, reference: BackendRef
   return isProblem(Name) ? Name : withProtocol(view, from, { Name, Address: '' }, '', field);
 }
 
+/** A port of a Service, with the service of the mesh behind it. */
+export type MeshPort = ServicePort & { readonly meshName: string };
+
+export function meshPortsOf(view: View, service: Service): MeshPort[] {
+  return tcpPortsOf(service).flatMap((port) => {
+    const place = locate(view, service, port);
+    return typeof place === 'string' || place.Address !== '' ? [] : { ...port, meshName: place.Name };
+  });
+}
+
 export function backendTargetOf(reference: BackendReference, namespace: string): Target {
   return targetOf(reference, { group: '', kind: 'Service', namespace });
 }

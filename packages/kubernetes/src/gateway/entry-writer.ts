@@ -17,7 +17,7 @@ export class EntryWriter {
   readonly #owner: EntryOwner;
   readonly #deps: EntryKeeperDeps;
   readonly #onOutcome: () => void;
-  #keepers: { readonly own: EntryKeeper; readonly defaults: EntryKeeper } | undefined;
+  #keepers: { readonly own: EntryKeeper; readonly shared: EntryKeeper } | undefined;
   #wanted: ReadonlyMap<string, WantedEntry> = new Map();
   readonly #attempts = new Map<string, { readonly entry: unknown; readonly outcome: EntryOutcome }>();
   /** The entries that wait for others. Each outcome leads to a new plan, with which they are tried again. */
@@ -33,14 +33,14 @@ export class EntryWriter {
   *want(entries: ReadonlyMap<string, WantedEntry>): Steps {
     const before = this.#wanted;
     this.#wanted = entries;
-    const { own, defaults } = (this.#keepers ??= this.#createKeepers());
+    const { own, shared } = (this.#keepers ??= this.#createKeepers());
     const due = [...this.#deferred.values(), ...[...before].filter(([key]) => !entries.has(key)).map(([, { entry }]) => entry)];
     this.#deferred.clear();
     for (const [key, { entry }] of entries) {
       if (!isDeepStrictEqual(entry, before.get(key)?.entry)) due.push(entry);
       yield;
     }
-    for (const name of due) (name.Kind === NO_BACKEND.Kind ? defaults : own).refresh(name);
+    for (const name of due) (KINDS.includes(name.Kind) ? own : shared).refresh(name);
   }
 
   outcomeOf(entry: GatewayEntry): EntryOutcome | undefined {
@@ -48,15 +48,16 @@ export class EntryWriter {
     return isDeepStrictEqual(attempt?.entry, entry) ? attempt?.outcome : undefined;
   }
 
-  #createKeepers(): { own: EntryKeeper; defaults: EntryKeeper } {
+  #createKeepers(): { own: EntryKeeper; shared: EntryKeeper } {
     const report = (name: EntryName, outcome: EntryOutcome, { entry }: EntryWish): void => this.#record(name, entry, outcome);
     const wishFor = (name: EntryName): EntryWish | undefined => this.#wishFor(name);
-    // The custom resources' keeper deletes every service-defaults of this cluster that no resource stands for, so this one has another owner.
+    // The custom resources' keepers delete every entry of their kinds that no resource stands for, so these have another owner.
     const owner = { ...this.#owner, clusterId: `${this.#owner.clusterId}/gateways` };
-    const wishForDefaults = (name: EntryName): EntryWish | undefined => (name.Name === NO_BACKEND.Name ? wishFor(name) : undefined);
+    const wishForShared = (name: EntryName): EntryWish | undefined =>
+      name.Kind !== NO_BACKEND.Kind || name.Name === NO_BACKEND.Name ? wishFor(name) : undefined;
     return {
       own: new EntryKeeper({ kinds: KINDS, owner: this.#owner, wishFor, report }, this.#deps),
-      defaults: new EntryKeeper({ kinds: [NO_BACKEND.Kind], owner, wishFor: wishForDefaults, report }, this.#deps),
+      shared: new EntryKeeper({ kinds: [NO_BACKEND.Kind, 'service-router'], owner, wishFor: wishForShared, report }, this.#deps),
     };
   }
 

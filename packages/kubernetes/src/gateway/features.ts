@@ -43,3 +43,16 @@ export const SUPPORTED_FEATURES = [
   'TLSRouteModeMixed',
   'TLSRouteModeTerminate',
 ].map((name) => ({ name }));
+
+/** The features that an XMesh reports. */
+export const MESH_FEATURES = [
+  'Mesh',
+  'MeshClusterIPMatching',
+  'MeshHTTPRouteBackendRequestHeaderModification',
+  'MeshHTTPRouteNamedRouteRule',
+  'MeshHTTPRouteQueryParamMatching',
+  'MeshHTTPRouteRedirectPath',
+  'MeshHTTPRouteRedirectPort',
+  'MeshHTTPRouteRewritePath',
+  'MeshHTTPRouteSchemeRedirect',
+].map((name) => ({ name }));

@@ -3,6 +3,7 @@ import type { Json, KubeObject } from '../api/resources.ts';
 
 // These are the fields of the Gateway API that Lictor reads. They have the same form in all versions that it asks for.
 
+export const EXPERIMENTAL_GROUP = 'gateway.networking.x-k8s.io';
 export const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
 export const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute'] as const;

@@ -1,4 +1,5 @@
 import { GROUP } from '../common/names.ts';
+import { EXPERIMENTAL_GROUP } from './objects.ts';
 
 const GATEWAY_API = ['gateway.networking.k8s.io'];
 const WITH_STATUS = ['gateways', 'listenersets', 'httproutes', 'grpcroutes', 'tlsroutes', 'tcproutes', 'backendtlspolicies'];
@@ -8,6 +9,8 @@ const FOLLOW = ['list', 'watch'];
 export const GATEWAY_PERMISSIONS = {
   cluster: [
     { apiGroups: GATEWAY_API, resources: ['gatewayclasses'], verbs: [...FOLLOW, 'create'] },
+    { apiGroups: [EXPERIMENTAL_GROUP], resources: ['xmeshes'], verbs: [...FOLLOW, 'create'] },
+    { apiGroups: [EXPERIMENTAL_GROUP], resources: ['xmeshes/status'], verbs: ['patch'] },
     { apiGroups: GATEWAY_API, resources: [...WITH_STATUS, 'referencegrants'], verbs: FOLLOW },
     {
       apiGroups: GATEWAY_API,

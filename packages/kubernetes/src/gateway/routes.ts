@@ -7,25 +7,35 @@ import type { CheckedGateway } from './gateways.ts';
 import { asHttpRoute } from './grpc-routes.ts';
 import { type TranslatedHttpRoute, translateHttpRoute } from './http-routes.ts';
 import type { CheckedListener } from './listeners.ts';
+import { attachToService, type ServiceAttachment, serviceParentsOf } from './mesh-routes.ts';
 import type { Route, RouteKind } from './objects.ts';
 import { type TranslatedTcpRoute, translateTcpRoute } from './tcp-routes.ts';
 import type { Kinds, View } from './view.ts';
 
 type Translated = TranslatedHttpRoute | TranslatedTcpRoute;
 
-export type CheckedRoute = Translated & { readonly kind: RouteKind; readonly object: Route; readonly attachments: readonly Attachment[] };
+export type CheckedRoute = Translated & {
+  readonly kind: RouteKind;
+  readonly object: Route;
+  readonly attachments: readonly Attachment[];
+  readonly services: readonly ServiceAttachment[];
+};
 
 /** The routes of each listener, the oldest first. */
 export type RoutesByListener = ReadonlyMap<CheckedListener, ReadonlySet<CheckedRoute>>;
 
-/** Checks the routes that have one of `gateways` as a parent, the oldest of each kind first. */
+/** Checks the routes that have one of `gateways` or a Service of the mesh as a parent, the oldest of each kind first. */
 export function* checkRoutes(view: View, gateways: readonly CheckedGateway[]): Steps<CheckedRoute[]> {
   const parents = parentsAmong(gateways);
   const owners = new Map<CheckedListener, Route>();
   const check = <Kind extends RouteKind>(kind: Kind, translate: (route: Kinds[Kind]) => Translated): Steps<CheckedRoute[]> =>
     flatMapInSteps(view.objects[kind].list().toSorted(byAge), (object) => {
       const attachments = attach(view, parents, object, kind).map((each) => (kind === 'TCPRoute' ? claim(each, object, owners) : each));
-      return attachments.length === 0 ? [] : [{ kind, object, attachments, ...translate(object) }];
+      const named = serviceParentsOf(view, object);
+      if (attachments.length + named.length === 0) return [];
+      const translated = translate(object);
+      const services = named.map((parent) => attachToService(view, object, parent, 'rules' in translated ? translated.rules : undefined));
+      return [{ kind, object, attachments, services, ...translated }];
     });
   return [
     ...(yield* check('HTTPRoute', (route) => translateHttpRoute(view, route, 'HTTPRoute'))),

@@ -29,8 +29,8 @@ export async function runGateways(context: ControllerContext): Promise<void> {
   const objects = new ObjectWriter(kinds, context, replan);
   const slices = new SliceQueue(clock);
   const onMeshChange = (): void => {
-    // The mesh changes all the time, and means nothing in a cluster without Gateways.
-    if (kinds.objects.Gateway.list().length > 0) replan();
+    // The mesh changes all the time, and means nothing in a cluster without Gateways and routes.
+    if (kinds.isInUse) replan();
   };
   const names = nameStoreOf(context);
   names.addUser(() => kinds.objects.Gateway.list().map((each) => names.table.meshNameOf(namespaceOf(each), each.metadata.name)));

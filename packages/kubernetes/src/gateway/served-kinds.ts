@@ -16,7 +16,7 @@ import {
 import type { ControllerContext } from '../common/context.ts';
 import { GROUP } from '../common/names.ts';
 import { trimConfigMap } from './ca-certificates.ts';
-import { GATEWAY_GROUP } from './objects.ts';
+import { EXPERIMENTAL_GROUP, GATEWAY_GROUP } from './objects.ts';
 import type { Kinds, Objects, View } from './view.ts';
 import { isOwnObject } from './workload.ts';
 
@@ -28,6 +28,7 @@ export class ServedKinds {
   readonly objects: View['objects'];
   /** Resolves when the objects of all kinds that are served have been listed. */
   readonly synced: Promise<unknown>;
+  readonly #routing: Objects<KubeObject>[] = [];
   readonly #types = new Map<string, () => ResourceType | undefined>();
 
   constructor(context: ControllerContext, onChange: () => void) {
@@ -35,9 +36,9 @@ export class ServedKinds {
     const builtIn = <T extends KubeObject>(type: ResourceType<T>, options?: InformerOptions<T>): Objects<T> => {
       const informer = context.informers.of(type, options);
       informer.onChange((current, previous) => {
-        // Such objects change all the time, and mean nothing in a cluster without Gateways.
+        // Such objects change all the time, and mean nothing in a cluster without Gateways and routes.
         const isOwn = [current, previous].some((object) => object && isOwnObject(context.settings, object));
-        if (isOwn || gateways.list().length > 0) onChange();
+        if (isOwn || this.isInUse) onChange();
       });
       waits.push(informer.synced);
       this.#types.set(type.kind, () => type);
@@ -50,7 +51,6 @@ export class ServedKinds {
       this.#types.set(kind, () => followed.type);
       return followed;
     };
-    const gateways = custom('Gateway', 'gateways', GATEWAY_GROUP, 'v1', 'v1beta1');
     // Of other objects it only matters that their names are taken.
     const trim = <T extends KubeObject>(object: T): T => {
       const { name, namespace, resourceVersion } = object.metadata;
@@ -58,7 +58,8 @@ export class ServedKinds {
     };
     this.objects = {
       GatewayClass: custom('GatewayClass', 'gatewayclasses', GATEWAY_GROUP, 'v1', 'v1beta1'),
-      Gateway: gateways,
+      XMesh: custom('XMesh', 'xmeshes', EXPERIMENTAL_GROUP, 'v1alpha1'),
+      Gateway: custom('Gateway', 'gateways', GATEWAY_GROUP, 'v1', 'v1beta1'),
       ListenerSet: custom('ListenerSet', 'listenersets', GATEWAY_GROUP, 'v1'),
       HTTPRoute: custom('HTTPRoute', 'httproutes', GATEWAY_GROUP, 'v1', 'v1beta1'),
       GRPCRoute: custom('GRPCRoute', 'grpcroutes', GATEWAY_GROUP, 'v1'),
@@ -79,7 +80,13 @@ export class ServedKinds {
       ServiceAccount: builtIn(SERVICE_ACCOUNTS, { trim }),
       Deployment: builtIn(DEPLOYMENTS, { trim }),
     };
+    this.#routing.push(this.objects.Gateway, this.objects.HTTPRoute, this.objects.GRPCRoute);
     this.synced = Promise.all(waits);
+  }
+
+  /** Whether there is a Gateway, or a route that could have a Service as its parent. */
+  get isInUse(): boolean {
+    return this.#routing.some((objects) => objects.list().length > 0);
   }
 
   /** Returns undefined while the definition of the kind is not installed. */

@@ -5,6 +5,7 @@ import { checkPolicy, findTargetProblem, servicesOfPolicy } from './backend-tls.
 import { CONTROLLER_NAME, parametersOf } from './classes.ts';
 import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilter } from './consul-objects.ts';
+import { MESH_FEATURES } from './features.ts';
 import { allListenersOf, type CheckedGateway, type CheckedListenerSet } from './gateways.ts';
 import { type CheckedListener, findForeignTarget } from './listeners.ts';
 import {
@@ -40,6 +41,12 @@ export interface Progress {
 export function classStatusOf(view: View, gatewayClass: GatewayClass, now: string): Conditions {
   const accepted = verdictOf('Accepted', [parametersOf(view, gatewayClass)].filter(isProblem), 'Lictor runs the Gateways of this class');
   return { conditions: stamp([accepted], gatewayClass.status, gatewayClass, now) };
+}
+
+export function meshStatusOf(mesh: GatewayClass, now: string): object {
+  const refusal = mesh.spec.parametersRef && new Problem('InvalidParameters', 'spec.parametersRef', 'the mesh has no parameters');
+  const accepted = verdictOf('Accepted', [refusal], 'Lictor serves the routes of the Services in its mesh');
+  return { conditions: stamp([accepted], mesh.status, mesh, now), supportedFeatures: MESH_FEATURES };
 }
 
 export function jwtStatusOf(kind: 'GatewayPolicy' | 'RouteAuthFilter', object: GatewayPolicy & RouteAuthFilter, now: string): Conditions {
@@ -121,11 +128,13 @@ export function policyStatusOf(view: View, policy: BackendTlsPolicy, gateways: r
 /** Returns the status of a route, in which the parents of other controllers stay as they are. `checked` is undefined without own parents. */
 export function routeStatusOf(route: Route, checked: CheckedRoute | undefined, now: string): RouteStatus {
   const before = route.status?.parents ?? [];
-  const own = checked?.attachments.map((attachment) => {
-    const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.parentRef, attachment.reference));
-    const conditions = stamp(routeVerdictsOf(checked, attachment), former, route, now);
-    return { parentRef: attachment.reference, controllerName: CONTROLLER_NAME, conditions };
-  });
+  const own =
+    checked &&
+    [...checked.attachments, ...checked.services].map((attachment) => {
+      const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.parentRef, attachment.reference));
+      const conditions = stamp(routeVerdictsOf(checked, attachment), former, route, now);
+      return { parentRef: attachment.reference, controllerName: CONTROLLER_NAME, conditions };
+    });
   return { parents: replaceOwn(before, own ?? []) };
 }
 
@@ -159,7 +168,7 @@ function listenerVerdictsOf(listener: CheckedListener, ofGateway: Problem | unde
   ];
 }
 
-function routeVerdictsOf(route: CheckedRoute, { refusal }: Attachment): Verdict[] {
+function routeVerdictsOf(route: CheckedRoute, { refusal }: Pick<Attachment, 'refusal'>): Verdict[] {
   const refusals = [refusal, ...(route.hasUsableRule ? [] : route.unsupported)];
   const accepted = verdictOf('Accepted', refusals, 'the route is attached');
   const verdicts = [accepted, verdictOf('ResolvedRefs', route.unresolved, RESOLVED)];

@@ -11,6 +11,7 @@ import type { WantedEntry } from './entries.ts';
 import { SUPPORTED_FEATURES } from './features.ts';
 import { gatewayEntriesOf } from './gateway-entries.ts';
 import { allListenersOf, type CheckedGateway, checkGateways } from './gateways.ts';
+import { routersOf, type ServiceAttachment } from './mesh-routes.ts';
 import { type Gateway, namespaceOf, ROUTE_KINDS } from './objects.ts';
 import { type CheckedRoute, checkRoutes, groupByListener } from './routes.ts';
 import {
@@ -18,6 +19,7 @@ import {
   gatewayStatusOf,
   jwtStatusOf,
   listenerSetStatusOf,
+  meshStatusOf,
   policyStatusOf,
   type Progress,
   routeStatusOf,
@@ -42,11 +44,17 @@ export function* translate(view: View, now: string): Steps<Plan> {
   const gateways = yield* checkGateways(view);
   const routes = yield* checkRoutes(view, gateways);
   const byListener = groupByListener(routes);
-  const entries = new Map<string, WantedEntry>();
+  const routers = yield* routersOf(
+    view,
+    routes.flatMap(({ services }) => services),
+  );
+  const forServices = [...routers.values()].flatMap((wanted) => [wanted, ...wanted.needs.map((entry) => ({ entry, needs: [] }))]);
+  const entries = new Map(forServices.map((wanted) => [entryKeyOf(wanted.entry), wanted]));
   const writes = [
     ...classWrites(view, now),
+    ...meshWrites(view, now),
     ...jwtWrites(view, now),
-    ...(yield* routeWrites(view, routes, now)),
+    ...(yield* routeWrites(view, routes, routers, now)),
     ...(yield* policyWrites(view, routes, now)),
     ...(yield* removals(view)),
   ];
@@ -82,6 +90,13 @@ function classWrites(view: View, now: string): Write[] {
   return [...statuses, { action: 'create', kind: 'GatewayClass', object: defaultClass(view.settings) }];
 }
 
+/** An XMesh has the spec of a class, and tells tools what the mesh supports. */
+function meshWrites({ objects: { XMesh }, settings }: View, now: string): Write[] {
+  if (settings.connectInject.compatibilityVersion === '0.2') return [];
+  if (XMesh.get({ name: DEFAULT_CLASS }) === undefined) return [{ action: 'create', kind: 'XMesh', object: defaultClass(settings) }];
+  return XMesh.list().flatMap((mesh) => (isOwnClass(mesh) ? statusWrites('XMesh', mesh, meshStatusOf(mesh, now)) : []));
+}
+
 function jwtWrites({ objects }: View, now: string): Write[] {
   return (['GatewayPolicy', 'RouteAuthFilter'] as const).flatMap((kind) =>
     objects[kind].list().flatMap((object) => statusWrites(kind, object, jwtStatusOf(kind, object, now))),
@@ -89,13 +104,18 @@ function jwtWrites({ objects }: View, now: string): Write[] {
 }
 
 /** Goes through all routes, because one that has lost its parents still has their statuses. */
-function routeWrites({ objects }: View, routes: readonly CheckedRoute[], now: string): Steps<Write[]> {
+function routeWrites(view: View, routes: readonly CheckedRoute[], routers: ReadonlyMap<string, WantedEntry>, now: string): Steps<Write[]> {
+  const { objects } = view;
+  const withOutcome = (attachment: ServiceAttachment): ServiceAttachment => {
+    const own = attachment.ports.flatMap(({ meshName }) => routers.get(meshName) ?? []);
+    return { ...attachment, refusal: attachment.refusal ?? findRefusedEntry(view, own)?.because('Pending') };
+  };
   const checked = new Map(routes.map((route) => [route.object.metadata.uid, route]));
   const all = ROUTE_KINDS.flatMap((kind) => objects[kind].list().map((listed) => ({ kind, listed })));
   return flatMapInSteps(all, ({ kind, listed }) => {
     const route = checked.get(listed.metadata.uid);
     const object = route?.object ?? listed;
-    return statusWrites(kind, object, routeStatusOf(object, route, now));
+    return statusWrites(kind, object, routeStatusOf(object, route && { ...route, services: route.services.map(withOutcome) }, now));
   });
 }
 
@@ -155,19 +175,23 @@ function planWorkload(view: View, checked: CheckedGateway): Workload | Problem |
 function progressOf(view: View, name: ObjectName, entries: readonly WantedEntry[], ofWorkload: Problem | undefined): Progress {
   const service = view.objects.Service.get(name);
   return {
-    obstacle: ofWorkload ?? findEntryObstacle(view, entries) ?? findWorkloadObstacle(view, name),
+    obstacle: ofWorkload ?? findRefusedEntry(view, entries) ?? findUnwrittenEntry(view, entries) ?? findWorkloadObstacle(view, name),
     service: service !== undefined && isOwnObject(view.settings, service) ? service : undefined,
   };
 }
 
-function findEntryObstacle(view: View, entries: readonly WantedEntry[]): Problem | undefined {
+function findRefusedEntry(view: View, entries: readonly WantedEntry[]): Problem | undefined {
   for (const { entry } of entries) {
     const outcome = view.outcomeOf(entry);
     const subject = `config entry ${entryKeyOf(entry)}`;
     if (outcome?.state === 'failed') return new Problem('Pending', subject, outcome.message);
     if (outcome?.state === 'foreign' && !outcome.isEqual)
-      return new Problem('Invalid', subject, 'it exists, and this cluster has not written it: delete it');
+      return new Problem('Invalid', subject, 'it exists, and this cluster has not written it for the Gateway API: delete it');
   }
+  return undefined;
+}
+
+function findUnwrittenEntry(view: View, entries: readonly WantedEntry[]): Problem | undefined {
   // Only a change of the Gateway itself takes its condition away for a moment, and none of a route does.
   const own = entries[0]?.entry;
   return own && !view.outcomeOf(own) ? new Problem('Pending', `config entry ${entryKeyOf(own)}`, 'it is being written') : undefined;

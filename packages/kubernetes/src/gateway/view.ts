@@ -26,6 +26,7 @@ import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, Lis
 /** The kinds that the translation reads, with the type of their objects. */
 export interface Kinds {
   readonly GatewayClass: GatewayClass;
+  readonly XMesh: GatewayClass;
   readonly Gateway: Gateway;
   readonly ListenerSet: ListenerSet;
   readonly HTTPRoute: HttpRoute;

@@ -14,7 +14,7 @@ import {
 } from '../api/resources.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
 import { CONTROLLER_NAME } from '../gateway/classes.ts';
-import { GATEWAY_GROUP, type GatewayClass } from '../gateway/objects.ts';
+import { EXPERIMENTAL_GROUP, GATEWAY_GROUP, type GatewayClass } from '../gateway/objects.ts';
 import { finalizerOf } from '../resources/kinds.ts';
 import type { InstallDeps } from './setup.ts';
 
@@ -31,6 +31,7 @@ interface Definition extends KubeObject {
 
 const DEFINITIONS = resourceType<Definition>('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
 const GATEWAY_CLASSES = resourceType<GatewayClass>(`${GATEWAY_GROUP}/v1`, 'GatewayClass', 'gatewayclasses');
+const MESHES = resourceType(`${EXPERIMENTAL_GROUP}/v1alpha1`, 'XMesh', 'xmeshes');
 const JOBS = resourceType('batch/v1', 'Job');
 const WEBHOOKS = ['Mutating', 'Validating'].map((kind) => resourceType('admissionregistration.k8s.io/v1', `${kind}WebhookConfiguration`));
 
@@ -48,7 +49,8 @@ export async function cleanUp(deps: InstallDeps): Promise<void> {
   const labelSelector = Object.entries(releaseLabels(settings))
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
-  for (const type of [DEPLOYMENTS, SERVICES, SERVICE_ACCOUNTS, GATEWAY_CLASSES, SECRETS]) await deleteAll(type, { labelSelector }, deps);
+  for (const type of [DEPLOYMENTS, SERVICES, SERVICE_ACCOUNTS, GATEWAY_CLASSES, MESHES, SECRETS])
+    await deleteAll(type, { labelSelector }, deps);
   await removeGatewayApi(deps);
   await kube.delete(LEASES, { namespace, name: namesOf(settings).controller });
   // Helm leaves the Job of a hook that has failed.

@@ -17,6 +17,7 @@ export const CLEANUP_PERMISSIONS = {
     { apiGroups: ['apiextensions.k8s.io'], resources: ['customresourcedefinitions'], verbs: ['list', 'delete'] },
     { apiGroups: [GROUP], resources: ['*'], verbs: ['get', 'list', 'patch'] },
     { apiGroups: ['gateway.networking.k8s.io'], resources: ['gatewayclasses'], verbs: ['list', 'delete'] },
+    { apiGroups: ['gateway.networking.x-k8s.io'], resources: ['xmeshes'], verbs: ['list', 'delete'] },
     { apiGroups: ['apps'], resources: ['deployments'], verbs: ['list', 'delete'] },
     { apiGroups: [''], resources: ['services', 'serviceaccounts', 'secrets'], verbs: ['list', 'delete'] },
   ],

@@ -1,9 +1,9 @@
-import type { ChainDestination, ChainNode, ChainOverrides, DiscoveryChain, ServiceRoute } from '@lictor/protocol';
+import type { ChainDestination, ChainNode, ChainOverrides, DiscoveryChain, RouterNode, ServiceRoute } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import { hashInteger, hashString, hashStruct } from '../go-hash.ts';
 import { quote } from '../problems.ts';
-import { ChainError, readEntry } from './entries.ts';
+import { ChainError, readEntry, type StoredRoute } from './entries.ts';
 import { type ChainInput, Resolvers } from './resolvers.ts';
 import { nodeKey, qualifiedName, Splitters } from './splitters.ts';
 
@@ -73,8 +73,18 @@ class Graph {
       Match: { HTTP: { PathPrefix: '/' } },
       Destination: { Service: router.Name, Namespace: 'default', Partition: 'default' },
     };
-    const next = (route: ServiceRoute): string => nodeKey(this.#nodeFor(route.Destination ?? {}, [nodeKey(node)]));
-    return { ...node, Routes: [...(router.Routes ?? []), rest].map((route) => ({ Definition: route, NextNode: next(route) })) };
+    return { ...node, Routes: [...(router.Routes ?? []), rest].map((route, position) => this.#routeOf(route, position, [nodeKey(node)])) };
+  }
+
+  #routeOf(route: StoredRoute, position: number, path: readonly string[]): RouterNode['Routes'][number] {
+    const { PathRewrite, Splits, ...destination } = route.Destination ?? {};
+    const Definition = route.Destination
+      ? { ...route, Destination: { ...destination, ...(PathRewrite && { PrefixRewrite: PathRewrite }) } }
+      : route;
+    if (!Splits?.length) return { Definition, NextNode: nodeKey(this.#nodeFor(destination, path)) };
+    const node = this.#splitters.nodeForRoute(this.#input.service, position, Splits, path);
+    this.splitterNodes.set(nodeKey(node), node);
+    return { Definition, NextNode: nodeKey(node) };
   }
 
   /** A destination with a subset is not split any further. */

@@ -26,13 +26,18 @@ export interface ResolverEntry extends Pick<ChainTarget, 'PrioritizeByLocality'>
   readonly LoadBalancer?: ChainLoadBalancer;
 }
 
+/** A route of an entry. In a chain its splits are a node of their own, and both rewrites of the path are one field. */
+export type StoredRoute = ServiceRoute & {
+  readonly Destination?: { readonly PathRewrite?: string; readonly Splits?: readonly ServiceSplit[] };
+};
+
 interface Defaults extends Partial<Pick<ChainTarget, 'MeshGateway' | 'TransparentProxy' | 'PrioritizeByLocality'>> {
   readonly EnvoyExtensions?: readonly unknown[];
 }
 
 /** The fields that a chain reads of each kind of entry. Entries are stored as their JSON, in which empty fields are absent. */
 interface EntryFields {
-  'service-router': { readonly Routes: readonly ServiceRoute[] | null };
+  'service-router': { readonly Routes: readonly StoredRoute[] | null };
   'service-splitter': { readonly Splits: readonly ServiceSplit[] };
   'service-resolver': ResolverEntry;
   'service-defaults': Defaults & { readonly Protocol: string; readonly ExternalSNI?: string };

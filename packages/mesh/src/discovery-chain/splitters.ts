@@ -28,12 +28,22 @@ export class Splitters {
 
   /** @param path the keys of the nodes that lead to the service's splitter @throws ChainError */
   nodeFor(service: string, path: readonly string[]): SplitterNode {
-    const shares = this.#sharesOf(service, path) ?? [];
+    return this.#nodeOf(qualifiedName(service), this.#sharesOf(service, path) ?? []);
+  }
+
+  /** Returns the node for the splits of one route of a service's router, whose weights are relative. @throws ChainError */
+  nodeForRoute(service: string, position: number, splits: readonly ServiceSplit[], path: readonly string[]): SplitterNode {
+    const total = splits.reduce((sum, { Weight }) => sum + Weight, 0);
+    const inPercent = splits.map((split) => ({ ...split, Weight: Math.max(1, Math.round((split.Weight * 10_000) / total)) / 100 }));
+    return this.#nodeOf(`${qualifiedName(service)}/route-${position}`, this.#flatten(service, inPercent, path));
+  }
+
+  #nodeOf(Name: string, shares: readonly Share[]): SplitterNode {
     const balancers = shares.map(({ resolver }) => resolver.LoadBalancer);
     const LoadBalancer = balancers.find((each) => each?.Policy === 'ring_hash' || each?.Policy === 'maglev');
     return {
       Type: 'splitter',
-      Name: qualifiedName(service),
+      Name,
       Splits: shares.map(({ definition, weight, resolver }) => ({
         Definition: definition,
         ...(weight > 0 && { Weight: weight }),
@@ -53,16 +63,21 @@ export class Splitters {
     const here = [...path, key];
     if (path.includes(key)) throw new ChainError(`detected circular reference: [${here.join(' -> ')}]`);
     if (here.length > MAX_DEPTH) throw new ChainError(`more than ${MAX_DEPTH} splitters follow each other at ${quote(service)}`);
+    const shares = this.#flatten(entry.Name, entry.Splits, here);
+    this.#shares.set(key, shares);
+    return shares;
+  }
+
+  #flatten(service: string, splits: readonly ServiceSplit[], path: readonly string[]): readonly Share[] {
     const shares: Share[] = [];
-    for (const split of entry.Splits) {
-      const { Service = entry.Name, ServiceSubset, Weight } = split;
-      const inner = ServiceSubset === undefined && !isSameName(Service, entry.Name) ? this.#sharesOf(Service, here) : undefined;
+    for (const split of splits) {
+      const { Service = service, ServiceSubset, Weight } = split;
+      const inner = ServiceSubset === undefined && !isSameName(Service, service) ? this.#sharesOf(Service, path) : undefined;
       if (inner === undefined)
         shares.push({ definition: split, weight: Weight, resolver: this.#resolvers.nodeFor(Service, ServiceSubset) });
       else shares.push(...inner.map((share) => nest(share, split)));
       if (shares.length > MAX_SPLITS) throw new ChainError(`the splitters of ${quote(service)} give more than ${MAX_SPLITS} splits`);
     }
-    this.#shares.set(key, shares);
     return shares;
   }
 }

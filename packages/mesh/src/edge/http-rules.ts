@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
-import { type EdgeFilters, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
+import { type EdgeFilters, type EdgeRedirect, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
 import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { upstreamNameOf } from './backends.ts';
@@ -24,7 +24,7 @@ const PATH_FIELDS: Readonly<Record<string, string>> = { exact: 'PathExact', pref
 const VALUE_FIELDS: Readonly<Record<string, string>> = { exact: 'Exact', prefix: 'Prefix', suffix: 'Suffix', regex: 'Regex' };
 
 /** The rules of a route, one for each of its matches. */
-export function rankedRulesOf({ Rules }: HttpRoute): readonly RankedRule[] {
+export function rankedRulesOf({ Rules }: Pick<HttpRoute, 'Rules'>): readonly RankedRule[] {
   return Rules.flatMap((rule) => {
     const Mirrors = rule.Filters.Mirrors.map((mirror) => ({ Service: upstreamNameOf(mirror), Percent: mirror.Percent ?? 100 }));
     const Backends = rule.Services.map((service) => ({
@@ -48,6 +48,13 @@ export function withRedirectPort(rule: EdgeRule, listenerPort: number, listenerS
   if (Redirect === undefined) return rule;
   const Port = Redirect.Port || (SCHEME_PORTS[Redirect.Scheme] ?? listenerPort);
   return { ...rule, Redirect: { ...Redirect, Port, IsDefaultPort: Port === SCHEME_PORTS[Redirect.Scheme || listenerScheme] } };
+}
+
+/** Returns the redirect of a router's route. It has the port 0 when it changes neither scheme nor port. */
+export function routeRedirectOf({ Redirect, ...filters }: EdgeFilters = {}): EdgeRedirect | undefined {
+  if (Redirect === undefined) return undefined;
+  const { Scheme = '', Hostname = '', Port = SCHEME_PORTS[Scheme] ?? 0, StatusCode = 302 } = Redirect;
+  return { ...filters, Scheme, Hostname, Port, StatusCode, IsDefaultPort: Port === SCHEME_PORTS[Scheme || 'http'] };
 }
 
 export function inOrderOfRank(rules: readonly RankedRule[]): readonly EdgeRule[] {

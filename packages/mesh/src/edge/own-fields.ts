@@ -1,8 +1,9 @@
 import type { ConfigEntry } from '@lictor/protocol';
 import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
+import { ownDestinationFields, type ServiceRouter } from '../config-entry/kinds/service-router.ts';
 import { decodeApiGateway, decodeHttpRoute, decodeTcpRoute } from './entries.ts';
 
-/** Returns the name of a field in the entry of a gateway or route that Consul and Lictor 0.2 do not know. */
+/** Returns the name of a field in the entry of a gateway, route or router that Consul and Lictor 0.2 do not know. */
 export function findOwnField(entry: ConfigEntry): string | undefined {
   return ownFieldsOf(entry)
     .flatMap((fields) => Object.entries(fields))
@@ -12,6 +13,10 @@ export function findOwnField(entry: ConfigEntry): string | undefined {
 function ownFieldsOf(entry: ConfigEntry): readonly Record<string, unknown>[] {
   const ofBackend = ({ Address, Protocol, BackendTLS }: RouteBackend) => ({ Address, Protocol, BackendTLS });
   if (entry.Kind === 'tcp-route') return decodeTcpRoute(entry).Services.map(ofBackend);
+  if (entry.Kind === 'service-router') {
+    const fields = ((entry['Routes'] ?? []) as ServiceRouter['Routes']).flatMap(({ Destination }) => Object.entries(Destination ?? {}));
+    return fields.map(([name]) => ({ [name]: Object.hasOwn(ownDestinationFields, name) }));
+  }
   if (entry.Kind === 'api-gateway') {
     const { Listeners, BackendCertificate } = decodeApiGateway(entry);
     return Listeners.map(({ ServerName, TLS: { ClientCA } }) => ({ ServerName, ClientCA, BackendCertificate }));

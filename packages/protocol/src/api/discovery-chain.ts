@@ -101,9 +101,13 @@ export interface ServiceSplit extends ChainDestination {
 export interface ServiceRoute {
   readonly Match?: { readonly HTTP?: RouteMatch };
   readonly Destination?: ChainDestination & {
+    /** After a `PathRegex` it replaces the whole path. */
     readonly PrefixRewrite?: string;
-    /** Only the rule of an API gateway sets this. */
     readonly HostRewrite?: string;
+    /** The proxy answers with a new location, whose path is the rewritten one. */
+    readonly Redirect?: { readonly Scheme?: string; readonly Hostname?: string; readonly Port?: number; readonly StatusCode?: number };
+    /** The proxy answers with this status. */
+    readonly DirectResponse?: { readonly StatusCode: number };
     readonly RequestTimeout?: string;
     readonly IdleTimeout?: string;
     readonly NumRetries?: number;

@@ -8,9 +8,9 @@ import { type LocalReply, replyLocally, stack } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
 import { mirrorLayer } from '../outbound/mirror.ts';
 import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
+import { redirectHandler } from '../outbound/redirect.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
-import { redirectHandler } from './redirect.ts';
 import { type EdgeSettings, edgeFilters } from './request-filters.ts';
 
 export interface EdgeHandlerDeps extends EdgeSettings, Omit<HeaderContext, 'clock'> {

@@ -1,4 +1,4 @@
-import { type Faults, NS_PER_MS } from '@lictor/mesh/internal';
+import { type Faults, NS_PER_MS, routeRedirectOf } from '@lictor/mesh/internal';
 import { type ChainDestination, type ChainLoadBalancer, type DiscoveryChain, parseDuration, type ServiceRoute } from '@lictor/protocol';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
@@ -12,6 +12,7 @@ import { grpcBridge } from './grpc-bridge.ts';
 import { hashLayer } from './hash-request.ts';
 import { type Mirror, mirrorLayer } from './mirror.ts';
 import { type HeaderContext, headerLayer } from './modify-headers.ts';
+import { redirectHandler } from './redirect.ts';
 import { compileRetryPolicy } from './retry-policy.ts';
 import { createRouter, hostRewriteLayer, rewriteLayer } from './router.ts';
 import { timeoutLayer, type Timeouts } from './timeouts.ts';
@@ -67,9 +68,18 @@ export function chainHandler(context: LayerContext): HttpHandler {
   if (start?.Type !== 'router') return routeHandler(StartNode, {}, context);
   const routes = start.Routes.map(({ Definition, NextNode }) => ({
     definition: Definition,
-    handler: routeHandler(NextNode, Definition, context),
+    handler: answerHandler(Definition, context) ?? routeHandler(NextNode, Definition, context),
   }));
   return createRouter(routes, context.warn);
+}
+
+/** Returns the handler of a route that the proxy answers itself. */
+function answerHandler({ Match, Destination = {} }: ServiceRoute, context: LayerContext): HttpHandler | undefined {
+  const redirect = routeRedirectOf(Destination);
+  if (redirect !== undefined) return redirectHandler(Match?.HTTP ?? {}, redirect, context);
+  if (Destination.DirectResponse === undefined) return undefined;
+  const reply = { status: Destination.DirectResponse.StatusCode, reason: 'the route has a direct response' };
+  return stackOf([headerLayer([Destination], context)], (request, response) => replyLocally(request, response, reply));
 }
 
 /** The weights alone choose a split. A hash chooses only among that split's instances. */

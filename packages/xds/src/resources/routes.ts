@@ -1,4 +1,4 @@
-import { escapeFormat, NS_PER_MS, type Warn } from '@lictor/mesh/internal';
+import { escapeFormat, NS_PER_MS, routeRedirectOf, type Warn } from '@lictor/mesh/internal';
 import {
   type ChainDestination,
   type ChainLoadBalancer,
@@ -8,6 +8,7 @@ import {
   type RouteValueMatch,
   type ServiceRoute,
 } from '@lictor/protocol';
+import type { EdgeRedirect } from '@lictor/protocol/internal';
 import type { ProtoMessage, Route } from '../proto/index.ts';
 import { maybeDuration } from './resource-set.ts';
 import type { EnvoyUpstream } from './upstream.ts';
@@ -19,11 +20,23 @@ type HeaderEdits = Pick<Route, `${'request' | 'response'}_headers_to_${'add' | '
 const FIXED_HEADER = /^(:|host$|$)|[\0\r\n]/i;
 const MAX_VALUE_BYTES = 16_384;
 
+const REDIRECT_CODES = {
+  301: 'MOVED_PERMANENTLY',
+  302: 'FOUND',
+  303: 'SEE_OTHER',
+  307: 'TEMPORARY_REDIRECT',
+  308: 'PERMANENT_REDIRECT',
+} as const;
+const HOST_WITH_PORT = { Name: ':authority', Regex: String.raw`.*:\d+` };
+
 /** The routes of an upstream's chain, of which the last matches every request. It adds their clusters. */
 export function chainRoutes(upstream: EnvoyUpstream): readonly Route[] {
   const { Nodes, StartNode } = upstream.chain;
   const start = Nodes[StartNode]!;
-  if (start.Type === 'router') return start.Routes.map(({ Definition, NextNode }) => routeTo(upstream, NextNode, Definition));
+  if (start.Type === 'router')
+    return start.Routes.flatMap(
+      ({ Definition, NextNode }) => answerRoutes(Definition, upstream.warn) ?? routeTo(upstream, NextNode, Definition),
+    );
   const timeoutNs = start.Type === 'resolver' ? start.Resolver.RequestTimeout : undefined;
   return [
     { match: { prefix: '/' }, route: { ...actionOf(upstream, StartNode), ...timeoutsOf(upstream, (timeoutNs ?? 0) / NS_PER_MS, 0) } },
@@ -42,6 +55,36 @@ function routeTo(upstream: EnvoyUpstream, nodeName: string, { Match, Destination
     },
     ...headerEdits(Destination, upstream.warn),
   };
+}
+
+/** Returns the routes for requests that Envoy answers itself. */
+function answerRoutes({ Match, Destination = {} }: ServiceRoute, warn: Warn): readonly Route[] | undefined {
+  const [match = {}, redirect, direct] = [Match?.HTTP, routeRedirectOf(Destination), Destination.DirectResponse];
+  if (redirect !== undefined) return redirectRoutes(match, redirect, warn);
+  return direct && [{ ...directResponse(match, direct.StatusCode), ...headerEdits(Destination, warn) }];
+}
+
+/** Envoy can replace the port of a request's host, but not drop it. So only such a request is given a port that is the scheme's. */
+export function redirectRoutes(match: RouteMatch, redirect: EdgeRedirect, warn: Warn): readonly Route[] {
+  const { StatusCode, Scheme, Hostname, Port, IsDefaultPort, PrefixRewrite } = redirect;
+  const redirectTo = (own: RouteMatch, port_redirect: number | undefined): Route => ({
+    match: routeMatch(own),
+    redirect: {
+      response_code: REDIRECT_CODES[StatusCode as keyof typeof REDIRECT_CODES],
+      scheme_redirect: Scheme || undefined,
+      host_redirect: Hostname || undefined,
+      port_redirect,
+      [match.PathPrefix === undefined ? 'path_redirect' : 'prefix_rewrite']: PrefixRewrite,
+    },
+    ...headerEdits(redirect, warn),
+  });
+  if (IsDefaultPort !== true) return [redirectTo(match, Port || undefined)];
+  const withPort = Hostname === '' ? [redirectTo({ ...match, Header: [...(match.Header ?? []), HOST_WITH_PORT] }, Port)] : [];
+  return [...withPort, redirectTo(match, undefined)];
+}
+
+export function directResponse(match: RouteMatch, status: number): Route {
+  return { match: routeMatch(match), direct_response: { status } };
 }
 
 /** Envoy takes an absent timeout for its default, and one of 0 for none. */

@@ -31,11 +31,13 @@ export function pathsThrough(chain: DiscoveryChain, request: CanonicalRequest | 
       return [{ Route, Percent, Target, Service: chain.Targets[Target]?.Service ?? '', Failover: Failover?.Targets ?? [] }];
     }
     const taken = request && node.Routes.find(({ Definition }) => compileRouteMatch(Definition.Match?.HTTP)(request));
-    return node.Routes.flatMap((route, position) =>
-      taken === undefined || taken === route
-        ? follow(route.NextNode, route === node.Routes.at(-1) ? 'default' : String(position), 100)
-        : [],
-    );
+    return node.Routes.flatMap((route, position) => {
+      if (taken !== undefined && taken !== route) return [];
+      const name = route === node.Routes.at(-1) ? 'default' : String(position);
+      const { Redirect, DirectResponse: answer = Redirect } = route.Definition.Destination ?? {};
+      if (answer === undefined) return follow(route.NextNode, name, 100);
+      return { Route: name, Percent, Target: `the status ${answer.StatusCode ?? 302}`, Service: chain.ServiceName, Failover: [] };
+    });
   };
   return follow(chain.StartNode, '', 100);
 }

@@ -110,7 +110,7 @@ export const CORS_ORIGIN = /^(?:\*|(https?):\/\/(\*|(?:\*\.)?[\w.-]{1,253})(?::(
 const CORS_NAME = /^(?:\*|[\w.-]{1,256})$/;
 const MAX_CORS_ITEMS = 64;
 const MAX_MIRRORS = 16;
-const HOSTNAME = /^[\w.-]{0,253}$/;
+export const HOSTNAME = /^[\w.-]{0,253}$/;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
 
@@ -180,9 +180,13 @@ function validateMirrors({ Filters: { Mirrors } }: Rule, where: string): void {
 
 function validateRedirect({ Filters: { Redirect, URLRewrite }, Services }: Rule, where: string): void {
   if (Redirect === undefined) return;
-  const { Scheme, Hostname, Port, Path, StatusCode } = Redirect;
   if (Services.length > 0 || URLRewrite?.Path || URLRewrite?.Hostname)
     throw rejected(`${where} cannot be combined with Services or URLRewrite`);
+  validateLocation(Redirect, where);
+}
+
+/** Checks where a redirect leads, and its status. */
+export function validateLocation({ Scheme, Hostname, Port, Path, StatusCode }: schema.Infer<typeof redirect>, where: string): void {
   if (!['', 'http', 'https'].includes(Scheme)) throw rejected(`${where}, Scheme should be http or https`);
   if (!HOSTNAME.test(Hostname)) throw rejected(`${where}, Hostname ${quote(Hostname)} must be a DNS hostname without a port`);
   if (Port < 0 || Port > 65_535) throw rejected(`${where}, Port must be from 1 to 65535`);

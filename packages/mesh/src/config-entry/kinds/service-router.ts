@@ -1,9 +1,27 @@
 import type { schema } from '@lictor/protocol';
 import { quote, rejected } from '../../problems.ts';
-import { boolean, commonFields, duration, integer, kept, list, object, pointer, string } from '../../fields.ts';
+import { boolean, commonFields, duration, integer, kept, list, object, pointer, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
+import { HOSTNAME, REDIRECT_PATH, validateLocation } from './http-route.ts';
 import { isHttpMethod, requireName, validateMeta } from './meta.ts';
+
+const split = object({
+  Weight: kept(integer()),
+  Service: string(),
+  ServiceSubset: string(),
+  RequestHeaders: pointer(headerModifiers),
+  ResponseHeaders: pointer(headerModifiers),
+});
+
+/** The fields of a destination that Consul and Lictor 0.2 do not have. */
+export const ownDestinationFields = {
+  PathRewrite: pointer(string()),
+  HostRewrite: pointer(string()),
+  Splits: pointer(list(split)),
+  Redirect: toggle(object({ Scheme: string(), Hostname: string(), Port: integer(), StatusCode: integer() })),
+  DirectResponse: toggle(object({ StatusCode: kept(integer()) })),
+};
 
 const entrySchema = object({
   ...commonFields,
@@ -50,6 +68,7 @@ const entrySchema = object({
             RetryOnStatusCodes: list(integer()),
             RequestHeaders: pointer(headerModifiers),
             ResponseHeaders: pointer(headerModifiers),
+            ...ownDestinationFields,
           }),
         ),
       }),
@@ -60,6 +79,7 @@ export type ServiceRouter = schema.Infer<typeof entrySchema>;
 type Route = ServiceRouter['Routes'][number];
 type HttpMatch = NonNullable<NonNullable<Route['Match']>['HTTP']>;
 
+const MAX_SPLITS = 64;
 const RETRY_CONDITIONS = [
   '5xx',
   'gateway-error',
@@ -102,6 +122,21 @@ function validateRoute(route: Route, where: string): void {
   }
   const unknown = destination.RetryOn.find((condition) => !RETRY_CONDITIONS.includes(condition));
   if (unknown !== undefined) throw rejected(`${where} contains an invalid retry condition: ${quote(unknown)}`);
+  validateOwnFields(destination, http, where);
+}
+
+function validateOwnFields(destination: NonNullable<Route['Destination']>, http: HttpMatch | undefined, where: string): void {
+  const { Service, ServiceSubset, PrefixRewrite, PathRewrite = '', HostRewrite = '', Splits = [], Redirect, DirectResponse } = destination;
+  if (countSet(Service + ServiceSubset, Splits.length > 0, Redirect !== undefined, DirectResponse !== undefined) > 1)
+    throw rejected(`${where} should only contain at most one of Service, Splits, Redirect, or DirectResponse`);
+  if (PathRewrite !== '' && !http?.PathRegex) throw rejected(`${where} cannot make use of PathRewrite without configuring PathRegex`);
+  if (!REDIRECT_PATH.test(PathRewrite)) throw rejected(`${where} PathRewrite must be a path in printable ASCII, without a query`);
+  if (!HOSTNAME.test(HostRewrite)) throw rejected(`${where} HostRewrite ${quote(HostRewrite)} must be a DNS hostname without a port`);
+  if (Splits.length > MAX_SPLITS || Splits.some(({ Weight }) => Weight < 1))
+    throw rejected(`${where} Splits can have at most ${MAX_SPLITS} items, each with a Weight of at least 1`);
+  if (Redirect !== undefined) validateLocation({ ...Redirect, Path: PrefixRewrite }, `${where} Redirect`);
+  if (DirectResponse !== undefined && (DirectResponse.StatusCode < 400 || DirectResponse.StatusCode > 599))
+    throw rejected(`${where} DirectResponse, StatusCode must be from 400 to 599`);
 }
 
 function validateMatch(http: HttpMatch, where: string): void {

@@ -1,6 +1,6 @@
 import { isObject } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
-import { objectsOf, textOf } from '../../state/tables/config-entries.ts';
+import { destinationsOf, objectsOf, textOf } from '../../state/tables/config-entries.ts';
 import type { NameKey } from './name-rule.ts';
 
 /** Looks up config entries as they would be after the proposed change. */
@@ -76,8 +76,7 @@ class ChainCheck {
     if (router !== undefined) {
       this.#usesL7 = true;
       this.#noteProtocol(router.Name);
-      for (const route of objectsOf(router.Routes)) {
-        const destination = isObject(route.Destination) ? route.Destination : {};
+      for (const destination of destinationsOf(router)) {
         this.#follow(localTarget(textOf(destination.Service) || this.#service, textOf(destination.ServiceSubset)), path);
       }
     }

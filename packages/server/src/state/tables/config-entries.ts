@@ -80,7 +80,7 @@ export const CHAIN_KINDS = ['service-router', 'service-splitter', 'service-resol
 export function chainLinksOf(entry: ConfigEntry): readonly string[] {
   switch (entry.Kind) {
     case 'service-router':
-      return namesOf(objectsOf(entry.Routes).map((route) => route.Destination));
+      return namesOf(destinationsOf(entry));
     case 'service-splitter':
       return namesOf(objectsOf(entry.Splits));
     case 'service-resolver': {
@@ -90,6 +90,13 @@ export function chainLinksOf(entry: ConfigEntry): readonly string[] {
     default:
       return [];
   }
+}
+
+/** Returns the destination of each route of a router, and those of its splits. */
+export function destinationsOf(router: ConfigEntry): readonly Readonly<Record<string, unknown>>[] {
+  return objectsOf(router.Routes).flatMap(({ Destination }) =>
+    isObject(Destination) ? [Destination, ...objectsOf(Destination.Splits)] : {},
+  );
 }
 
 function namesOf(places: readonly unknown[]): readonly string[] {

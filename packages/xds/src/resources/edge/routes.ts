@@ -1,26 +1,17 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh/internal';
 import type { DiscoveryChain, RouteMatch } from '@lictor/protocol';
-import type { EdgeBackend, EdgeListener, EdgeRedirect, EdgeRule } from '@lictor/protocol/internal';
+import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
-import { chainRoutes, fractionOf, headerEdits, mirrorPolicies, type RouteAction, routeMatch } from '../routes.ts';
+import { chainRoutes, directResponse, fractionOf, headerEdits, mirrorPolicies, redirectRoutes, type RouteAction } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** The status 421 makes a client that has reused another host's connection open a new one (RFC 9110 section 15.5.20). */
 const MISDIRECTED = directResponse({}, 421);
-
-const REDIRECT_CODES = {
-  301: 'MOVED_PERMANENTLY',
-  302: 'FOUND',
-  303: 'SEE_OTHER',
-  307: 'TEMPORARY_REDIRECT',
-  308: 'PERMANENT_REDIRECT',
-} as const;
-const HOST_WITH_PORT = { Name: ':authority', Regex: String.raw`.*:\d+` };
 
 /** Adds the routes for connections with this certificate, or for those whose certificate has no host of its own. */
 export function* addEdgeRoutes(
@@ -45,7 +36,7 @@ export function* addEdgeRoutes(
  */
 function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }: EdgeRule): readonly Route[] {
   if (Preflight !== undefined) return [{ ...directResponse(Match, 200), ...headerEdits(Preflight, set.warn) }];
-  if (Redirect !== undefined) return redirectRoutes(set, Match, Redirect);
+  if (Redirect !== undefined) return redirectRoutes(Match, Redirect, set.warn);
   if (Backends.length === 0) return [directResponse(Match, 500)];
   const total = Backends.reduce((sum, { Weight }) => sum + Weight, 0);
   let covered = 0;
@@ -60,11 +51,11 @@ function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters, 
   const upstream = findBackend(set, Service, (chain) => chainBehind(match, Filters, chain));
   if (upstream === undefined) return [directResponse(match, 503)];
   const mirrors = Mirrors.flatMap((mirror) => mirrorPolicies(findBackend(set, mirror.Service), mirror.Percent));
-  const mirrored = (action: RouteAction = {}): RouteAction =>
+  const mirrored = (action: RouteAction): RouteAction =>
     mirrors.length === 0 ? action : { ...action, request_mirror_policies: [...(action.request_mirror_policies ?? []), ...mirrors] };
   const [faults] = faultFilters(upstream.settings.faults);
   const typed_per_filter_config = faults?.typed_config && { 'envoy.filters.http.fault': faults.typed_config };
-  return chainRoutes(upstream).map((route) => ({ ...route, route: mirrored(route.route), typed_per_filter_config }));
+  return chainRoutes(upstream).map((route) => ({ ...route, route: route.route && mirrored(route.route), typed_per_filter_config }));
 }
 
 /** Returns the upstream of a gateway's service, or undefined when Envoy cannot call it. */
@@ -75,27 +66,4 @@ export function findBackend(set: ResourceSet, service: string, edit = (chain: Di
     return own && new EnvoyUpstream(set, id, { ...own, Chain: edit(own.Chain) });
   set.warn(`${own.Backend.Service} is not called: BackendTLS for a service in the mesh needs the built-in proxy`);
   return undefined;
-}
-
-/** Envoy can replace the port of a request's host, but not drop it. So only such a request is given a port that is the scheme's. */
-function redirectRoutes(set: ResourceSet, match: RouteMatch, redirect: EdgeRedirect): readonly Route[] {
-  const { StatusCode, Scheme, Hostname, Port, IsDefaultPort, PrefixRewrite } = redirect;
-  const routeTo = (own: RouteMatch, port_redirect: number | undefined): Route => ({
-    match: routeMatch(own),
-    redirect: {
-      response_code: REDIRECT_CODES[StatusCode as keyof typeof REDIRECT_CODES],
-      scheme_redirect: Scheme || undefined,
-      host_redirect: Hostname || undefined,
-      port_redirect,
-      [match.PathPrefix === undefined ? 'path_redirect' : 'prefix_rewrite']: PrefixRewrite,
-    },
-    ...headerEdits(redirect, set.warn),
-  });
-  if (IsDefaultPort !== true) return [routeTo(match, Port)];
-  const withPort = Hostname === '' ? [routeTo({ ...match, Header: [...(match.Header ?? []), HOST_WITH_PORT] }, Port)] : [];
-  return [...withPort, routeTo(match, undefined)];
-}
-
-function directResponse(match: RouteMatch, status: number): Route {
-  return { match: routeMatch(match), direct_response: { status } };
 }
