@@ -51,6 +51,8 @@ export function controlPlaneAt(link: Pick<ServerLink, 'next'>, settings: Datapla
         throw error;
       }
     },
+    lookUpInstance: async (Address, Port, signal) =>
+      (await (await nextServer(signal)).ask('LookUpInstance', { Address, Port }, signal)).Services,
     reportTraffic: async (report, signal) => {
       const server = await nextServer(signal);
       try {

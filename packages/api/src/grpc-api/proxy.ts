@@ -40,6 +40,7 @@ export function proxyService(deps: Deps): GrpcService {
     WatchProxies: (call) => watchProxies(call, deps),
     WatchSnapshots: (call) => watchSnapshots(call, deps),
     ExecuteQuery: unary((call) => executeQuery(call, deps)),
+    LookUpInstance: unary((call) => lookUpInstance(call, deps)),
     ReportTraffic: unary((call) => reportTraffic(call, deps)),
   };
 }
@@ -111,6 +112,13 @@ async function executeQuery(call: GrpcCall, { server, config }: Deps): Promise<v
   const { value } = await server.call('PreparedQuery.Execute', request, options);
   const Nodes = translateCheckedInstances(config(), value.Datacenter, value.Nodes);
   await respond(call, { Nodes } satisfies ProxyServiceResponses['ExecuteQuery']);
+}
+
+async function lookUpInstance(call: GrpcCall, { server }: Deps): Promise<void> {
+  const { Address: address, Port: port } = readRequest('LookUpInstance', call);
+  const options = { token: call.token, signal: call.signal, query: { consistency: 'stale' } } as const;
+  const { value: Services } = await server.call('Catalog.StrictServices', { at: { address, port } }, options);
+  await respond(call, { Services } satisfies ProxyServiceResponses['LookUpInstance']);
 }
 
 async function reportTraffic(call: GrpcCall, { rights, traffic }: Deps): Promise<void> {

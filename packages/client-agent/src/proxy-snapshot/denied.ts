@@ -19,5 +19,6 @@ export function readDenied({ Proxy, allowed }: CompletedProxy, { read, token, co
       .filter(({ Name }) => !callable.has(foldName(Name)))
       .map((service) => (hasManualIps ? service : { ...service, ManualVirtualIPs: [] })),
     Intentions: intentions.filter(({ SourcePeer }) => !SourcePeer),
+    ...(hasManualIps && { RefusesInstances: true }),
   };
 }

@@ -139,6 +139,20 @@ describe('suggestions', () => {
     expect([Suggestions.length, Unsettled.length]).toEqual([0, unsettled]);
   });
 
+  it.each([
+    ['by a wildcard', [rule('*', 'db', DENY)], [{ Source: 'web', Calls: 5 }]],
+    ['on purpose', [rule('web', 'db', DENY)], []],
+    ['no longer', [], []],
+  ])('list a pair apart only while it lacks an intention, when it is denied %s', (_name, rules, listed) => {
+    const { Suggestions, Denied = [] } = suggestIntentions(
+      'db',
+      [{ ...edge, Allowed: 0, Audited: 0, Denied: 5, LastOutcome: 'denied' }],
+      rules,
+      OPEN,
+    );
+    expect([Suggestions, Denied]).toMatchObject([[], listed]);
+  });
+
   it('include a connection that is older than the period', () => {
     expect(suggestIntentions('db', [{ ...edge, Allowed: 0, Audited: 0 }], [], OPEN).Suggestions).toMatchObject([{ Calls: 0 }]);
   });

@@ -31,13 +31,13 @@ export function suggestIntentions(
   edges: readonly TrafficEdge[],
   intentions: readonly Intention[],
   policy: DefaultPolicy,
-): Pick<IntentionSuggestions, 'Suggestions' | 'Unsettled'> {
+): Pick<IntentionSuggestions, 'Suggestions' | 'Unsettled' | 'Denied'> {
   const present = compileIntentions(destination, intentions, policy);
   const strict = compileIntentions(destination, underDefaultDeny(intentions), { defaultVerdict: 'deny' });
   const requiresToken = intentions.some(({ JWT }) => (JWT?.Providers?.length ?? 0) > 0);
   const Suggestions: IntentionSuggestion[] = [];
   const Unsettled: UnsettledPair[] = [];
-  for (const ofPair of passingByCaller(edges)) {
+  for (const ofPair of byCaller(edges.filter(hasPassed))) {
     const pair = summarise(ofPair);
     const source = { name: pair.Source, peer: pair.SourcePeer ?? '' };
     const [now, later] = [present.decide(source), strict.decide(source)];
@@ -54,7 +54,13 @@ export function suggestIntentions(
       if (breaks) Unsettled.push({ ...pair, Reason: REASONS.token });
     } else Suggestions.push({ ...pair, PassesBy: passesBy(now), BreaksUnderDefaultDeny: breaks });
   }
-  return { Suggestions, Unsettled };
+  const Denied = byCaller(edges.filter((edge) => edge.Denied > 0)).flatMap((ofPair) => {
+    const pair = summarise(ofPair);
+    const { verdict, layer, precedence, reason } = present.decide({ name: pair.Source, peer: pair.SourcePeer ?? '' });
+    if (verdict !== 'deny' || layer === 'L7' || precedence === intentionPrecedence(pair.Source, destination)) return [];
+    return { ...pair, Calls: ofPair.reduce((sum, edge) => sum + edge.Denied, 0), Reason: reason };
+  });
+  return { Suggestions, Unsettled, ...(Denied.length > 0 && { Denied }) };
 }
 
 /** Returns the intentions as they would act under default deny: none is audited, and the one from `*` to `*` is removed. */
@@ -65,13 +71,13 @@ function underDefaultDeny(intentions: readonly Intention[]): readonly Intention[
 }
 
 /**
- * Groups the edges with passing calls by caller, who has one edge for each protocol. Wildcards are dropped, because proxies report these
+ * Groups edges by caller, who has one edge for each protocol. Wildcards are dropped, because proxies report these
  * names and a wildcard must never become an intention.
  */
-function passingByCaller(edges: readonly TrafficEdge[]): readonly (readonly TrafficEdge[])[] {
-  const passing = edges.filter((edge) => hasPassed(edge) && [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)));
-  const byCaller = Map.groupBy(passing, ({ Source, SourcePeer = '' }) => foldName(`${SourcePeer}\0${Source}`));
-  return [...byCaller].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, ofPair]) => ofPair);
+function byCaller(edges: readonly TrafficEdge[]): readonly (readonly TrafficEdge[])[] {
+  const named = edges.filter((edge) => [edge.Source, edge.Destination].every((name) => /^[^*/]+$/.test(name)));
+  const groups = Map.groupBy(named, ({ Source, SourcePeer = '' }) => foldName(`${SourcePeer}\0${Source}`));
+  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, ofPair]) => ofPair);
 }
 
 /** Whether calls have passed. The last outcome counts too, because a connection that was opened before the period adds no call to it. */

@@ -1,7 +1,8 @@
-import { type Immutable, type Infer, object, record, string } from '../schema/index.ts';
+import { type Immutable, type Infer, integer, object, record, string } from '../schema/index.ts';
 import type { CheckServiceNode } from './catalog.ts';
 import type { NodeService } from './service.ts';
 import type { ProxySnapshotChange } from './proxy-snapshot.ts';
+import type { StrictService } from './sidecar-snapshot.ts';
 import { trafficReport } from './traffic-report.ts';
 
 /** Lictor's own service on the servers' gRPC port, for proxies without a client agent. Each of its messages is a JSON text. */
@@ -13,6 +14,8 @@ export const proxyServiceRequests = {
   WatchProxies: object({ Node: string(), ProxyID: string(), Meta: record(string()) }),
   WatchSnapshots: object({ Node: string(), ProxyID: string() }),
   ExecuteQuery: object({ Node: string(), NameOrID: string(), Datacenter: string() }),
+  /** Finds the services that have an instance at this tagged address `direct`, and accept only mutual TLS. */
+  LookUpInstance: object({ Address: string(), Port: integer() }),
   ReportTraffic: trafficReport,
 };
 
@@ -24,6 +27,7 @@ export interface ProxyServiceResponses {
   readonly WatchProxies: { readonly Proxies: readonly SelectedProxy[] };
   readonly WatchSnapshots: ProxySnapshotChange;
   readonly ExecuteQuery: { readonly Nodes: readonly CheckServiceNode[] };
+  readonly LookUpInstance: { readonly Services: readonly StrictService[] };
   readonly ReportTraffic: object;
 }
 

@@ -64,4 +64,6 @@ export interface DeniedSnapshot {
   readonly Services: readonly StrictService[];
   /** The intentions that have the proxy's service as their source. */
   readonly Intentions: readonly Intention[];
+  /** With `refuse_denied_calls`, the proxy also asks which service has an address that it does not know. */
+  readonly RefusesInstances?: boolean;
 }

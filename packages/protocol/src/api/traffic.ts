@@ -83,6 +83,8 @@ export interface UnsettledPair extends Omit<IntentionSuggestion, 'PassesBy' | 'B
 export interface IntentionSuggestions extends ObservationPeriod {
   readonly Suggestions: readonly IntentionSuggestion[];
   readonly Unsettled: readonly UnsettledPair[];
+  /** The pairs whose calls are denied without an intention of their own. They are never suggested. Absent when there is none. */
+  readonly Denied?: readonly UnsettledPair[];
   /** Services of the mesh for which no call was reported. Nothing is known about their callers. */
   readonly Unobserved: readonly string[];
 }

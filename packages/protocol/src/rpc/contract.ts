@@ -155,7 +155,10 @@ export interface RpcContract
   /** The virtual IP of a service in the mesh; empty for one without. */
   'Catalog.VirtualIp': Read<{ readonly service: string }, string>;
   /** The answer does not depend on who calls these services, so proxies can share it. */
-  'Catalog.StrictServices': Read<Record<string, never>, readonly StrictService[]>;
+  'Catalog.StrictServices': Read<
+    { readonly at?: { readonly address: string; readonly port: number } | undefined },
+    readonly StrictService[]
+  >;
   /** Assigns further virtual IPs, chosen by the operator, to a service. Services that had them lose them. */
   'Catalog.AssignManualIps': Write<{ readonly service: string; readonly addresses: readonly string[] }, ManualIpsReply>;
   /** The node with that IP address, or else the service with an instance at it. */

@@ -119,7 +119,11 @@ export const METHODS: MethodTable = {
     isRequest: guard(object({ service: string() })),
     acl: required(({ service }) => accessTo('service', 'read', service)),
   },
-  'Catalog.StrictServices': { ...READ, isRequest: guard(object({})), acl: filtered('service:read') },
+  'Catalog.StrictServices': {
+    ...READ,
+    isRequest: guard(object({ at: optional(object({ address: string(), port: integer() })) })),
+    acl: filtered('service:read'),
+  },
   'Catalog.AssignManualIps': {
     ...WRITE,
     isRequest: guard(object({ service: string(), addresses: list(string()) })),

@@ -1,6 +1,6 @@
 import type { ReportDelivery } from '@lictor/mesh/internal';
 import type { AuditScope, CaRoots, CheckServiceNode, ConnectProxyConfig, Intention, IssuedCert } from '@lictor/protocol';
-import type { ProxySnapshot, ProxySnapshotRequest, TrafficReport } from '@lictor/protocol/internal';
+import type { ProxySnapshot, ProxySnapshotRequest, StrictService, TrafficReport } from '@lictor/protocol/internal';
 
 /**
  * The result of a blocking read. When its `cursor` is passed back, the next read returns after a change, or after some minutes without one.
@@ -87,6 +87,8 @@ export interface ControlPlane {
   readInstances(service: string, datacenter: string): Read<readonly CheckServiceNode[]>;
   /** Executes a prepared query and returns the mesh instances that it finds, none if the query does not exist. It cannot block. */
   executeQuery(nameOrId: string, datacenter: string, signal: AbortSignal): Promise<readonly CheckServiceNode[]>;
+  /** Returns the services that accept only mutual TLS at a port of an instance. Without this method a denied call to it leaves unchanged. */
+  lookUpInstance?(host: string, port: number, signal: AbortSignal): Promise<readonly StrictService[]>;
   /** Asks the agent whether a caller may connect. The proxy uses this while it does not know the intentions. */
   authorize(target: string, clientCertUri: string, clientCertSerial: string): Promise<AuthorizeReply>;
   /** Makes a Lictor agent run the proxy's checks now. Does nothing at a Consul agent. */

@@ -3,7 +3,7 @@ import type { SnapshotSource } from '@lictor/traffic/internal';
 import type { ControlPlane } from './control-plane.ts';
 
 /** All that a registered proxy needs from a source that always has snapshots. */
-export type SnapshotControlPlane = SnapshotSource & Required<Pick<ControlPlane, 'executeQuery' | 'reportTraffic'>>;
+export type SnapshotControlPlane = SnapshotSource & Required<Pick<ControlPlane, 'executeQuery' | 'lookUpInstance' | 'reportTraffic'>>;
 
 /** Creates the control plane of a proxy without an agent. A proxy that gets snapshots calls none of the methods that are refused here. */
 export function createSnapshotControlPlane(source: SnapshotControlPlane): ControlPlane {
@@ -23,6 +23,7 @@ export function createSnapshotControlPlane(source: SnapshotControlPlane): Contro
     },
     refusalOf: (error) => source.refusalOf(error),
     executeQuery: (...query) => source.executeQuery(...query),
+    lookUpInstance: (...place) => source.lookUpInstance(...place),
     reportTraffic: (...report) => source.reportTraffic(...report),
     reportReady: () => Promise.resolve(),
     readRegistration: () => refuse,

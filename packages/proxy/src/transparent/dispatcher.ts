@@ -12,6 +12,7 @@ import type { ServiceContext } from '../runtime/service-context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
 import { DeniedCalls } from './denied-calls.ts';
 import { ImpliedUpstreams } from './implied-upstreams.ts';
+import { InstanceLookup } from './instance-lookup.ts';
 import { Outside } from './outside.ts';
 import { createRouter, type Route } from './routes.ts';
 
@@ -27,6 +28,7 @@ export class Dispatcher {
   readonly #upstreams: ImpliedUpstreams;
   readonly #outside: Outside;
   readonly #denied: DeniedCalls;
+  readonly #instances: InstanceLookup;
   /** The connections whose requests go each to the destination of its host. */
   readonly #byHost: HttpConnections;
   #snapshot: ProxySnapshot | undefined;
@@ -41,6 +43,7 @@ export class Dispatcher {
     this.#upstreams = new ImpliedUpstreams(context);
     this.#outside = new Outside(context, log);
     this.#denied = new DeniedCalls(context, log);
+    this.#instances = new InstanceLookup(context);
     this.#byHost = new HttpConnections(context.deps.clock, this.#outside.stats, () =>
       maxRequestHeaderBytes(context.snapshot?.Inbound.Config),
     );
@@ -74,7 +77,15 @@ export class Dispatcher {
 
   serve(socket: Socket, dialled: OriginalDestination): void {
     const route = this.#route(dialled);
-    const denied = this.#deniedAt(route, dialled);
+    const services =
+      leavesMesh(route) && this.#deniedAt(route, dialled, []) === undefined ? this.#instances.servicesAt(dialled) : undefined;
+    if (services === undefined) return this.#dispatch(socket, dialled, route, []);
+    void services.then((found) => socket.destroyed || this.#dispatch(socket, dialled, this.#route(dialled), found));
+  }
+
+  /** @param found the services of the instance that was dialled */
+  #dispatch(socket: Socket, dialled: OriginalDestination, route: Route, found: readonly StrictService[]): void {
+    const denied = this.#deniedAt(route, dialled, found);
     if (denied !== undefined) return this.#denied.serve(socket, denied);
     switch (route.kind) {
       case 'upstream':
@@ -96,9 +107,9 @@ export class Dispatcher {
   }
 
   /** A listed upstream is called also when the intentions deny it, and its own sidecar then refuses. */
-  #deniedAt(route: Route, { host }: OriginalDestination): StrictService | undefined {
+  #deniedAt(route: Route, { host }: OriginalDestination, found: readonly StrictService[]): StrictService | undefined {
     const { byAddress, byId } = this.#denied.services;
-    if (route.kind === 'outside' || route.kind === 'by-name') return byAddress.get(host);
+    if (leavesMesh(route)) return byAddress.get(host) ?? found[0];
     return route.kind === 'upstream' && this.#snapshot?.Upstreams[route.upstreamId] === undefined ? byId.get(route.upstreamId) : undefined;
   }
 
@@ -138,6 +149,10 @@ export class Dispatcher {
     const to = joinHostPort(dialled.host, dialled.port);
     this.#log.error('connection refused', { to, error: 'MeshDestinationsOnly is set, and no upstream has this address' });
   }
+}
+
+function leavesMesh({ kind }: Route): boolean {
+  return kind === 'outside' || kind === 'by-name';
 }
 
 const notFound: HttpHandler = (request, response) => replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });

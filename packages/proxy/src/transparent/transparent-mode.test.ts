@@ -172,6 +172,28 @@ describe('a connection to a service that the intentions deny', () => {
     expect(await send(await dial(VIRTUAL), '/')).toMatchObject({ status: 200 });
   });
 
+  it("is refused at an instance's address, which is looked up once and never holds a call for long", async () => {
+    const { runtime, dial, outside, update, clock, count } = await startDenying(true);
+    const { deps, snapshot } = runtime.context;
+    update({
+      Denied: { Services: [], Intentions: [], RefusesInstances: true },
+      Registration: { ...snapshot!.Registration!, Address: '127.0.0.2' },
+    });
+    const target = await outside((socket) => socket.end('plain'));
+    const lookUp = vi.fn<NonNullable<typeof deps.controlPlane.lookUpInstance>>().mockResolvedValue(deniedAs(true).Services);
+    deps.controlPlane.lookUpInstance = lookUp;
+    for (const _ of [1, 2]) expect(await send(await dial(target), '/')).toMatchObject({ status: 403 });
+    expect([lookUp.mock.calls.length, count.mock.calls.length]).toEqual([1, 2]);
+
+    lookUp.mockImplementation((_host, _port, signal) => once(signal, 'abort').then(() => Promise.reject(new Error('no server'))));
+    await clock.advance(1000);
+    const waiting = await dial(target);
+    await clock.advance(1000);
+    expect(await text(waiting)).toBe('plain');
+    await clock.advance(30_000);
+    expect([await text(await dial(target)), lookUp.mock.calls.length]).toEqual(['plain', 3]);
+  });
+
   it('counts as no denial while the service is allowed, but no upstream yet', async () => {
     const { dial, count } = await startDenying(true, true);
     expect(await send(await dial(DB), '/')).toMatchObject({ status: 503 });

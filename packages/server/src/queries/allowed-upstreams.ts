@@ -35,11 +35,12 @@ export function findAllowedUpstreams(
     });
 }
 
-/** Lists the services with a virtual IP that a call in plain text cannot reach. */
-export function findStrictServices(reader: StateReader): readonly StrictService[] {
+/** Lists the services with a virtual IP that a call in plain text cannot reach. @param among default: all services */
+export function findStrictServices(reader: StateReader, among?: readonly string[]): readonly StrictService[] {
   const proxyDefaults = readConfigEntry(reader, 'proxy-defaults', 'global') ?? null;
   const serviceDefaults = (name: string) => readConfigEntry(reader, 'service-defaults', name) ?? null;
-  return [...reader.scan(virtualIpsTable)].flatMap(({ Service: Name, Offset, ManualIps = [] }) => {
+  const rows = among?.flatMap((name) => reader.get(virtualIpsTable, foldName(name)) ?? []) ?? [...reader.scan(virtualIpsTable)];
+  return rows.flatMap(({ Service: Name, Offset, ManualIps = [] }) => {
     if (Name.includes(KEY_SEPARATOR)) return [];
     const { mutualTlsMode, proxyConfig } = resolveServiceConfig({ service: Name, upstreams: [], proxyDefaults, serviceDefaults });
     if (mutualTlsMode === 'permissive') return [];

@@ -88,20 +88,23 @@ Usage: {program} intention suggest [options]
   },
 });
 
-function formatTables({ Suggestions, Unsettled, Unobserved, ...period }: IntentionSuggestions, isPreview: boolean): string {
+function formatTables({ Suggestions, Unsettled, Denied = [], Unobserved, ...period }: IntentionSuggestions, isPreview: boolean): string {
   const suggested = Suggestions.map((each) => [...pairCells(each), each.PassesBy, each.BreaksUnderDefaultDeny ? 'breaks' : 'passes']);
-  const unsettled = Unsettled.map((each) => [...pairCells(each), each.Reason]);
   const calls = period.Hidden === undefined ? 'the observed calls' : 'the calls that the token may see';
   const nothingToSuggest = `There is no intention to suggest${period.Hidden === undefined ? '' : ` for ${calls}`}.`;
-  const none = isPreview && unsettled.length === 0 ? `Default deny would break none of ${calls}.` : nothingToSuggest;
+  const none = isPreview && Unsettled.length === 0 ? `Default deny would break none of ${calls}.` : nothingToSuggest;
   return [
     describePeriod(period),
     suggested.length === 0 ? none : columnize([[...PAIR_COLUMNS, 'Passes by', 'Default deny'], ...suggested]),
-    ...(unsettled.length === 0
-      ? []
-      : [`These pairs may break, and need your decision:\n${columnize([[...PAIR_COLUMNS, 'Reason'], ...unsettled])}`]),
+    ...withReasons('These pairs may break, and need your decision', Unsettled),
+    ...withReasons('These calls are denied. Create an intention for each pair that you want', Denied),
     ...(Unobserved.length === 0 ? [] : [`No call was reported for: ${printable(Unobserved.join(', '))}`]),
   ].join('\n\n');
+}
+
+function withReasons(title: string, pairs: readonly UnsettledPair[]): string[] {
+  const rows = pairs.map((each) => [...pairCells(each), printable(each.Reason)]);
+  return rows.length === 0 ? [] : [`${title}:\n${columnize([[...PAIR_COLUMNS, 'Reason'], ...rows])}`];
 }
 
 function pairCells({ Source, SourcePeer, Destination, Calls, FirstSeen, LastSeen }: IntentionSuggestion | UnsettledPair): string[] {

@@ -77,6 +77,20 @@ describe('Catalog.StrictServices', () => {
     ]);
     expect(list(limited('service:db:read'))).toMatchObject([{ Name: 'db' }]);
   });
+
+  it('finds those behind one port of an instance, for a token that may read it', async () => {
+    const direct = { Address: '10.0.0.9', Port: 5432 };
+    const Proxy = { DestinationServiceName: 'Db' };
+    await register({ Node: 'n1', Service: { ...direct, Service: 'p', Kind: 'connect-proxy', Proxy, TaggedAddresses: { direct } } });
+    const at = (port: number, authorizer?: Authorizer) =>
+      server.read(
+        'Catalog.StrictServices',
+        catalogAddressReads['Catalog.StrictServices'],
+        { at: { address: direct.Address, port } },
+        authorizer,
+      ).value;
+    expect([at(5432), at(80), at(5432, limited('service:Db:read'))]).toMatchObject([[{ Name: 'Db' }], [], []]);
+  });
 });
 
 describe('Catalog.VirtualIp', () => {

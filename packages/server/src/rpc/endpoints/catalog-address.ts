@@ -1,3 +1,4 @@
+import { INTERCEPT_TAGS } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { isIPv4 } from 'node:net';
 import type { ManualIpsReply } from '@lictor/protocol/internal';
@@ -14,8 +15,17 @@ const MAX_MANUAL_IPS = 8;
 
 const virtualIp: ReadEndpoint<'Catalog.VirtualIp'> = (reader, { service }) => virtualIpOf(reader, service) ?? '';
 
-const strictServices: ReadEndpoint<'Catalog.StrictServices'> = (reader, _request, context) =>
-  visible(context, findStrictServices(reader), ({ Name }) => context.authorizer.allows('service', Name, 'read'));
+const strictServices: ReadEndpoint<'Catalog.StrictServices'> = (reader, { at }, context) => {
+  const { authorizer } = context;
+  const instances = at && [...reader.find(servicesTable, 'address', foldAddress(at.address))];
+  const among = instances
+    ?.filter(
+      ({ Node, Service, TaggedAddresses }) =>
+        TaggedAddresses?.[INTERCEPT_TAGS.direct]?.Port === at?.port && mayReadInstance(authorizer, Node, Service),
+    )
+    .map(({ Proxy }) => Proxy.DestinationServiceName);
+  return visible(context, findStrictServices(reader, among), ({ Name }) => authorizer.allows('service', Name, 'read'));
+};
 
 /** Looks for nodes first, because service instances often repeat the address of their node. */
 const addressOwner: ReadEndpoint<'Catalog.AddressOwner'> = (reader, request, context) => {

@@ -81,6 +81,7 @@ const tapReport = objectOf<TapReport>({
   Skipped: integer,
 });
 
+const pairsWithReasons = listOf(objectOf<api.UnsettledPair>({ ...seenPair, Calls: integer, Reason: text }, { SourcePeer: text }));
 const suggestion = objectOf<api.IntentionSuggestion>(
   { ...seenPair, Calls: integer, PassesBy: enumOf('default', 'wildcard', 'audit'), BreaksUnderDefaultDeny: boolean },
   { SourcePeer: text },
@@ -141,10 +142,10 @@ export const SCHEMAS = {
     {
       ...period,
       Suggestions: listOf(suggestion),
-      Unsettled: listOf(objectOf<api.UnsettledPair>({ ...seenPair, Calls: integer, Reason: text }, { SourcePeer: text })),
+      Unsettled: pairsWithReasons,
       Unobserved: texts,
     },
-    hidden,
+    { ...hidden, Denied: pairsWithReasons },
   ),
   DoctorReport: objectOf<api.DoctorReport>({
     Datacenter: text,

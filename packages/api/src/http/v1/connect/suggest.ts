@@ -81,7 +81,12 @@ async function suggestForAll(
       await slices.turn();
     }
   }
-  return { Suggestions: found.flatMap((each) => each.Suggestions), Unsettled: found.flatMap((each) => each.Unsettled) };
+  const Denied = found.flatMap((each) => each.Denied ?? []);
+  return {
+    Suggestions: found.flatMap((each) => each.Suggestions),
+    Unsettled: found.flatMap((each) => each.Unsettled),
+    ...(Denied.length > 0 && { Denied }),
+  };
 }
 
 function destinationOf(edges: readonly TrafficEdge[]): string {
