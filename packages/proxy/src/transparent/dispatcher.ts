@@ -77,10 +77,17 @@ export class Dispatcher {
 
   serve(socket: Socket, dialled: OriginalDestination): void {
     const route = this.#route(dialled);
-    const services =
-      leavesMesh(route) && this.#deniedAt(route, dialled, []) === undefined ? this.#instances.servicesAt(dialled) : undefined;
+    const services = this.#lookUp(route, dialled);
     if (services === undefined) return this.#dispatch(socket, dialled, route, []);
     void services.then((found) => socket.destroyed || this.#dispatch(socket, dialled, this.#route(dialled), found));
+  }
+
+  waitsForLookup(dialled: OriginalDestination | undefined): boolean {
+    return dialled !== undefined && this.#lookUp(this.#route(dialled), dialled) !== undefined;
+  }
+
+  #lookUp(route: Route, dialled: OriginalDestination): Promise<readonly StrictService[]> | undefined {
+    return leavesMesh(route) && !this.#denied.services.byAddress.has(dialled.host) ? this.#instances.servicesAt(dialled) : undefined;
   }
 
   /** @param found the services of the instance that was dialled */

@@ -9,6 +9,7 @@ export interface OutboundListenerDeps {
   readonly sockets: ListeningSockets;
   readonly logger: Logger;
   readonly log: RateLimitedLog;
+  readonly needsMainThread: (socket: Socket) => boolean;
   /** The open connections of all outbound listeners, including those that another thread serves. */
   readonly connections: Set<Socket>;
   /** Serves an accepted socket, which is paused, allows half-closes and already has an error listener. */
@@ -76,6 +77,7 @@ export class OutboundListener {
     }
     connections.add(socket);
     socket.once('close', () => connections.delete(socket));
-    if (sockets.handOff?.(this.address, socket) !== true) this.#deps.serve(socket);
+    if (sockets.handOff === undefined || this.#deps.needsMainThread(socket) || !sockets.handOff(this.address, socket))
+      this.#deps.serve(socket);
   }
 }

@@ -91,7 +91,10 @@ export class TransparentMode {
     const { sockets, deps, loadOriginalDestination } = this.#context;
     try {
       const read = loadOriginalDestination();
-      const shared = { sockets, logger: deps.logger, log: this.#log, connections: this.#sockets };
+      // Only the main thread can ask the servers whose an address is.
+      const needsMainThread = (socket: Socket): boolean =>
+        this.#context.snapshot?.Denied?.RefusesInstances === true && this.#dispatcher?.waitsForLookup(read(socket)) === true;
+      const shared = { needsMainThread, sockets, logger: deps.logger, log: this.#log, connections: this.#sockets };
       return HOSTS.map((host) => new OutboundListener(host, port, { ...shared, serve: (socket) => this.#serve(socket, read) }));
     } catch (error) {
       this.#unsupported = messageOf(error);
