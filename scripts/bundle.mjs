@@ -50,7 +50,10 @@ const PROGRAMS = {
   kubernetes: {
     'kubernetes-cleanup': join(CLI, 'commands', 'kubernetes', 'cleanup.ts'),
     'kubernetes-controller': join(CLI, 'commands', 'kubernetes', 'controller.ts'),
+    'kubernetes-doctor': join(CLI, 'commands', 'kubernetes', 'doctor.ts'),
+    'kubernetes-explain': join(CLI, 'commands', 'kubernetes', 'explain.ts'),
     'kubernetes-setup': join(CLI, 'commands', 'kubernetes', 'setup.ts'),
+    'kubernetes-ui': join(CLI, 'commands', 'kubernetes', 'ui.ts'),
   },
   aws: { 'aws-sdk': join(PACKAGES, 'cloud', 'src', 'aws', 'sdk.ts') },
 };

@@ -25,7 +25,7 @@ import type { Condition, Gateway, GatewayClass, Route } from '../../packages/kub
 import { GATEWAY_PERMISSIONS } from '../../packages/kubernetes/src/gateway/permissions.ts';
 import { runGateways } from '../../packages/kubernetes/src/gateway/run-gateways.ts';
 import { DISCOVERY_INTERVAL_MS } from '../../packages/kubernetes/src/gateway/served-kinds.ts';
-import { recordPrefixOf } from '../../packages/kubernetes/src/identity/records.ts';
+import { recordPrefixOf } from '../../packages/kubernetes/src/common/records.ts';
 import { dataplaneContainer } from '../../packages/kubernetes/src/inject/dataplane-container.ts';
 import { NameTable } from '../../packages/kubernetes/src/identity/name-table.ts';
 import { planPod } from '../../packages/kubernetes/src/pods/pod-plan.ts';

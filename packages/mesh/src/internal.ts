@@ -50,6 +50,8 @@ export { canonicalisePath, spellRulePath } from './canonical-request/index.ts';
 export { catalogProxyOf, representedBy } from './catalog-proxy.ts';
 export { emptyCheckRow, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, serviceMaintenanceId, probesItsService } from './check-rows.ts';
 export { diagnose } from './doctor/diagnose.ts';
+export { Examination } from './doctor/examination.ts';
+export { KUBERNETES_PROBLEMS, KUBERNETES_RECORDS, withKubernetesRemedies } from './doctor/kubernetes.ts';
 export type { Fact, Facts } from './doctor/facts.ts';
 export { factOf, memberFactOf, readAuthorities } from './doctor/read-facts.ts';
 export {
@@ -238,7 +240,7 @@ export {
   type InterceptedDestination,
   type Interceptor,
 } from './service/interception.ts';
-export { INTERCEPT_TAGS } from './service/transparent.ts';
+export { INTERCEPT_TAGS, PARTLY_MESHED_META } from './service/transparent.ts';
 export { filterText } from './filter/filter-text.ts';
 export { unquote } from './filter/parse-value.ts';
 export { findCaProblem } from './config-entry/kinds/certificates.ts';

@@ -7,10 +7,10 @@ const BASE = 'lictor-base:test';
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /**
- * Builds the image from the present bundle, on the base in `LICTOR_IMAGE_BASE` or on one that is made of this machine's Node. testcontainers
+ * Builds the image from a clone's bundle, on the base in `LICTOR_IMAGE_BASE` or on one that is made of this machine's Node. testcontainers
  * reads its name from `LICTOR_IMAGE`. @returns the reason why there is no image; in CI that is an error instead
  */
-export function prepareImage(image = IMAGE): string | undefined {
+export function prepareImage(image = IMAGE, clone = ROOT): string | undefined {
   const problem = engineProblem();
   if (problem !== undefined) {
     if (process.env['CI'] === 'true') throw new Error(`CI must have a container engine (.ci/containers): ${problem}`);
@@ -18,7 +18,7 @@ export function prepareImage(image = IMAGE): string | undefined {
     return problem;
   }
   const base = process.env['LICTOR_IMAGE_BASE'] ?? buildBase();
-  must(join(ROOT, 'docker/build.sh'), [image], { BASE: base });
+  must(join(clone, 'docker/build.sh'), [image], { BASE: base });
   process.env['LICTOR_IMAGE'] = image;
   // Ryuk would need an image from a registry, and the tests remove their containers themselves.
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';

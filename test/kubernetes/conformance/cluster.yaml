@@ -6,13 +6,13 @@ spec:
   destination: { name: "*" }
   sources: [{ name: "*", action: allow }]
 ---
-# The suite's CoreDNS is kept out, because only the tests of UDP call it and there is no registry for its image.
+# Pods that no test calls are kept out. The test fills in the pattern.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: { name: lean }
 spec:
   matchConstraints: { resourceRules: [{ apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }] }
-  validations: [{ expression: "object.metadata.?labels.?app.orValue('') != 'udp'" }]
+  validations: [{ expression: "!object.metadata.?labels.?app.orValue('').matches('^(UNUSED)')" }]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -53,9 +53,9 @@ export function service(name: string, spec: object = {}): Manifest {
 
 export function allow(destination: string, ...sources: readonly string[]): Manifest {
   const spec = { destination: { name: destination }, sources: sources.map((name) => ({ name, action: 'allow' })) };
-  return manifest('ServiceIntentions', destination.replace('*', 'all'), spec, `${GROUP}/v1alpha1`);
+  return resource('ServiceIntentions', destination.replace('*', 'all'), spec);
 }
 
-export function speaksHttp(name: string): Manifest {
-  return manifest('ServiceDefaults', name, { protocol: 'http' }, `${GROUP}/v1alpha1`);
+export function resource(kind: string, name: string, spec: object): Manifest {
+  return manifest(kind, name, spec, `${GROUP}/v1alpha1`);
 }

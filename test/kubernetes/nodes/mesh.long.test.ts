@@ -4,6 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { blocksOf } from '../../support/paste.ts';
 import { LICTOR } from '../../support/process.ts';
 import { canRunNodes, KubernetesCluster } from '../support/cluster.ts';
+import { failuresDuring } from './steady-calls.ts';
 import { Walk } from './walk.ts';
 
 const WAIT = '--timeout=300s';
@@ -20,10 +21,7 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
   let objectsBefore: string[];
   let hasFailed = false;
 
-  /** Runs a script in a pod, which is `NAMESPACE POD` in kubectl's words. */
-  const inPod = (pod: string, script: string): Promise<string> =>
-    sh(`kubectl -n ${pod.replace(' ', ' exec -i ')} -- sh 2>/dev/null`, script);
-  const call = (pod: string, url: string): Promise<string> => inPod(pod, `timeout 20 wget -qO- ${url} || echo refused`);
+  const call = (pod: string, url: string): Promise<string> => cluster.inPod(pod, `timeout 20 wget -qO- ${url} || echo refused`);
   const api = async <Answer>(path: string, curl = ''): Promise<Answer> => {
     const script = `token=$(kubectl -n lictor get secret lictor-bootstrap-acl-token -o go-template='{{.data.token | base64decode}}')
       for address in $(kubectl -n lictor get pods -l component=server -o jsonpath='{.items[*].status.podIP}'); do
@@ -39,26 +37,6 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
     const kinds = (await sh('kubectl api-resources --verbs=list -o name')).split('\n').filter((kind) => !NOT_OURS.test(kind));
     const columns = 'custom-columns=:kind,:metadata.namespace,:metadata.name';
     return (await sh(`kubectl get ${kinds.join(',')} -A --no-headers -o ${columns} 2>/dev/null | tr -s ' ' | sort`)).split('\n');
-  };
-
-  /** Calls `web` ten times a second, directly and through the gateway, from before `change` until after it. Returns the calls that failed. */
-  const failuresDuring = async (change: () => Promise<unknown>): Promise<string[]> => {
-    const callers = [
-      ['shop deploy/client', 'http://web/'],
-      ['shop outsider', 'http://front/'],
-    ] as const;
-    const loop = (url: string): string =>
-      `while [ ! -e /tmp/stop ]; do timeout 30 wget -qO- ${url} 2>&1 || date; usleep 100000; done >/tmp/calls`;
-    const callsGoOn = `n=$(wc -l </tmp/calls); while [ $(wc -l </tmp/calls) -lt $((n + 5)) ]; do usleep 100000; done`;
-    await Promise.all(callers.map(([pod]) => inPod(pod, 'rm -f /tmp/stop; : >/tmp/calls')));
-    const loops = Promise.all(callers.map(([pod, url]) => inPod(pod, `${loop(url)}; cat /tmp/calls`)));
-    try {
-      await Promise.all(callers.map(([pod]) => inPod(pod, callsGoOn)));
-      await change();
-    } finally {
-      await Promise.all(callers.map(([pod]) => inPod(pod, `${callsGoOn}; touch /tmp/stop`)));
-    }
-    return (await loops).flatMap((calls) => calls.split('\n')).filter((line) => !/^v[12]$/.test(line));
   };
 
   beforeAll(async () => {
@@ -145,9 +123,10 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
     await expect.poll(() => api('catalog/services'), SLOWLY).not.toHaveProperty('report');
   });
 
-  it('refuses a name that another namespace holds, with an event', async () => {
-    await expect.poll(() => sh('kubectl -n more events --for pod/impostor'), SLOWLY).toMatch(/Warning.*shop/);
-    expect(await sh(`kubectl -n more get pod impostor -o jsonpath='{.status.phase}'`)).toBe('Pending');
+  it('gives a pod that asks for the name of another namespace none of its rights', async () => {
+    await sh(`kubectl -n more wait --for=condition=Ready pod/impostor ${WAIT}`);
+    expect(await api('catalog/services')).toHaveProperty('client--more');
+    for (const url of ['http://web.shop/', 'http://ports/']) expect(await call('more impostor', url)).toBe('refused');
     await sh('kubectl delete namespace more --wait=false');
   });
 
@@ -170,7 +149,7 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
       kubectl -n shop rollout status deployment ${WAIT}
       until [ -z "$(kubectl -n shop get pods -o jsonpath='{.items[*].metadata.deletionTimestamp}')" ]; do sleep 1; done`);
     const before = await podsInCatalog();
-    expect(await failuresDuring(rollOut)).toEqual([]);
+    expect(await failuresDuring(cluster, rollOut)).toEqual([]);
     const tokensOfOldPods = async () =>
       (await api<{ Description: string }[]>('acl/tokens')).filter(({ Description }) => before.some((name) => Description.includes(name)));
     await expect.poll(tokensOfOldPods, SLOWLY).toEqual([]);
@@ -185,7 +164,7 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
       await walk.through('helm upgrade');
       await sh(`kubectl -n lictor rollout status statefulset/lictor-server ${WAIT}`);
     };
-    expect(await failuresDuring(upgrade)).toEqual([]);
+    expect(await failuresDuring(cluster, upgrade)).toEqual([]);
     expect(await secrets()).toBe(secretsBefore);
     expect((await servers()).filter((uid) => !serversBefore.includes(uid))).toHaveLength(3);
   });
@@ -200,7 +179,7 @@ describe.runIf(canRunNodes())('a Kubernetes with three nodes', () => {
       await api('connect/ca/configuration', `-X PUT -d '${JSON.stringify(config)}'`);
       await expect.poll(keyOfWeb, SLOWLY).toSatisfy((issuers: string) => !issuers.includes(before));
     };
-    expect(await failuresDuring(rotate)).toEqual([]);
+    expect(await failuresDuring(cluster, rotate)).toEqual([]);
   });
 
   it('starts no annotated pod while the webhook is down, blocks no other, and catches up afterwards', async () => {

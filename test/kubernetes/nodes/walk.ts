@@ -35,6 +35,11 @@ export class Walk {
     }
   }
 
+  /** Passes over the next blocks, up to and including the one that contains `text`. */
+  skipThrough(text: string): void {
+    this.#blocks.splice(0, this.#blocks.findIndex(({ commands }) => commands.includes(text)) + 1);
+  }
+
   get isFinished(): boolean {
     return this.#blocks.length === 0;
   }

@@ -1,12 +1,17 @@
+import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { IS_DEEP, TEST_SEED } from '../../../packages/test-kit/src/index.ts';
+import { BIN } from '../../support/control-plane.ts';
+import { LICTOR } from '../../support/process.ts';
 import { canRunNodes, IMAGE, KubernetesCluster } from '../support/cluster.ts';
-import { allow, GROUP, type Manifest, manifest, pod, service, speaksHttp } from './manifests.ts';
+import { allow, GROUP, type Manifest, manifest, pod, resource, service } from './manifests.ts';
 import { randomWorkloads } from './random-workloads.ts';
 
 const WAIT = '--timeout=300s';
 /** Each look starts kubectl, which is too costly to do many times a second. */
 const SLOWLY = { interval: 1000, timeout: 120_000 };
+/** The command as a user has it, with a kubeconfig and nothing else. */
+const FROM_LAPTOP = `env PATH=${dirname(process.execPath)}:$PATH ${LICTOR} kubernetes`;
 const WEB = [{ port: 8080 }];
 /** So many calls miss one of two pods once in eight million times. */
 const CALLS = 24;
@@ -42,10 +47,10 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     await cluster.start(1);
     await sh(`helm install lictor deploy/helm/lictor -n lictor --create-namespace --wait ${WAIT} \
         --set global.image=${IMAGE},server.replicas=1,connectInject.replicas=1,connectInject.sidecarProxy.resources.requests.cpu=30m
-      for namespace in plain meshed limited; do
+      for namespace in plain meshed staging limited; do
         kubectl create namespace $namespace; kubectl -n $namespace wait --for=create serviceaccount/default
       done
-      kubectl label namespace meshed limited ${GROUP}/connect-inject=true`);
+      kubectl label namespace meshed staging limited ${GROUP}/connect-inject=true`);
     const envoy = pod('envoy', { annotations: { [`${GROUP}/proxy`]: 'envoy' } });
     await Promise.all([
       apply('plain', pod('caller')),
@@ -92,6 +97,112 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     expect(await answersOf('ring-0', ['ring-0.ring:8080', 'ring-1.ring:8080'])).toEqual(['ring-0 8080', 'ring-1 8080']);
   });
 
+  it('form a real etcd of three members', async () => {
+    const names = ['etcd-0', 'etcd-1', 'etcd-2'];
+    const memberOf = (name: string): Manifest => {
+      const flags = `--name=${name} --data-dir=/data/etcd --listen-peer-urls=http://0.0.0.0:2380 --listen-client-urls=http://0.0.0.0:2379
+        --initial-advertise-peer-urls=http://${name}.etcd:2380 --advertise-client-urls=http://${name}.etcd:2379
+        --initial-cluster=${names.map((each) => `${each}=http://${each}.etcd:2380`).join()}`;
+      const volumes = [
+        { name: 'programs', hostPath: { path: BIN } },
+        { name: 'data', emptyDir: { medium: 'Memory' } },
+      ];
+      const container = {
+        image: IMAGE,
+        command: ['/programs/etcd', ...flags.split(/\s+/)],
+        volumeMounts: volumes.map((volume) => ({ name: volume.name, mountPath: `/${volume.name}` })),
+        readinessProbe: { httpGet: { path: '/health', port: 2379 }, periodSeconds: 1, timeoutSeconds: 10 },
+      };
+      return pod(name, { container, spec: { hostname: name, subdomain: 'etcd', volumes } });
+    };
+    const ports = [
+      { name: 'client', port: 2379 },
+      { name: 'peer', port: 2380 },
+    ];
+    const headless = service('etcd', { clusterIP: 'None', publishNotReadyAddresses: true, ports });
+    await apply('meshed', headless, allow('etcd', 'etcd'), allow('etcd-peer', 'etcd'), ...names.map(memberOf));
+    const etcdctl = (member: string, words: string) => inPod('etcd-0', `/programs/etcdctl --endpoints=${member}.etcd:2379 ${words}`);
+    await expect.poll(() => etcdctl('etcd-1', 'put colour blue'), SLOWLY).toBe('OK');
+    await expect.poll(() => etcdctl('etcd-2', 'get colour --print-value-only'), SLOWLY).toBe('blue');
+  });
+
+  it('run under one name in two namespaces, and an intention opens only the service of its own', async () => {
+    for (const namespace of ['staging', 'meshed']) await apply(namespace, service('api'), pod(`api-${namespace}`, { listeners: WEB }));
+    await apply('meshed', allow('api', 'stranger', 'api'));
+    const both = ['api.staging', 'api.meshed'];
+    for (const caller of ['caller', 'envoy'])
+      await expect.poll(() => answersOf(caller, both), SLOWLY).toEqual(['api-staging 8080', 'api-meshed 8080']);
+    await expect.poll(() => answersOf('stranger', both), SLOWLY).toEqual(['failed', 'api-meshed 8080']);
+    expect(await answersOf('api-staging', both, 'staging')).toEqual(['failed', 'failed']);
+
+    await sh(`kubectl -n staging delete pod api-staging --now --wait=false; kubectl -n meshed debug api-meshed --copy-to=copy --set-image=app=busybox:1.37
+      kubectl -n meshed wait --for=condition=Ready pod/copy ${WAIT}`);
+    await inPod('copy', 'echo copy >/tmp/8080/index.html');
+    await expect
+      .poll(() => answersOf('copy', ['api']), { ...SLOWLY, message: 'a copy has the identity, and gets no calls' })
+      .toEqual(['api-meshed 8080']);
+  });
+
+  it('keep their share while they have no sidecar, behind a Service and behind a Gateway', async () => {
+    const old = pod('legacy-old', {
+      listeners: WEB,
+      labels: { app: 'legacy', age: 'old' },
+      annotations: { [`${GROUP}/connect-inject`]: 'false' },
+    });
+    const api = 'gateway.networking.k8s.io/v1';
+    const rules = [{ backendRefs: ['legacy', 'outside'].map((name) => ({ name, port: 80 })) }];
+    await apply(
+      'meshed',
+      resource('Mesh', 'mesh', { allowEnablingPermissiveMutualTLS: true }),
+      resource('ServiceDefaults', 'legacy', { mutualTLSMode: 'permissive' }),
+      manifest('Gateway', 'door', { gatewayClassName: 'consul', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] }, api),
+      manifest('HTTPRoute', 'door', { parentRefs: [{ name: 'door' }], rules }, api),
+      ...['legacy', 'outside'].map((name) => allow(name, 'door')),
+      service('legacy'),
+      service('outside', { selector: { age: 'old' } }),
+      old,
+      pod('legacy-new', { listeners: WEB }),
+    );
+    const both = 'legacy-new 8080 legacy-old 8080';
+    for (const caller of ['caller', 'envoy']) await expect.poll(() => answersOf(caller, ['legacy']), SLOWLY).toEqual([both]);
+    await expect.poll(() => answersOf('caller', ['legacy.meshed', 'door.meshed'], 'plain'), SLOWLY).toEqual([both, both]);
+    expect(await sh('kubectl -n meshed events --for service/legacy')).toContain('PartlyMeshed');
+    await apply('meshed', resource('ServiceDefaults', 'legacy', { mutualTLSMode: 'strict' }));
+    await expect.poll(() => answersOf('caller', ['legacy']), SLOWLY).toEqual(['legacy-new 8080']);
+    await sh('kubectl -n meshed delete gateway/door httproute/door');
+  });
+
+  it('are examined with nothing but a kubeconfig', async () => {
+    const parentRefs = [{ group: '', kind: 'Service', name: 'till', port: 81 }];
+    await apply(
+      'meshed',
+      manifest('HTTPRoute', 'lost', { parentRefs }, 'gateway.networking.k8s.io/v1'),
+      resource('ServiceSplitter', 'till', { splits: [{ weight: 100 }] }),
+      service('till'),
+      service('consul', { selector: { app: 'till' }, clusterIP: 'None' }),
+      service('empty'),
+      pod('till', { listeners: WEB }),
+    );
+    const explain = async (words: string): Promise<string> => {
+      const { code, stdout, stderr } = await cluster.attempt(`${FROM_LAPTOP} explain ${words}`);
+      return `${stdout}${stderr}exit ${code}`;
+    };
+    expect(await explain('meshed/caller till')).toMatch(/calls as "caller"[^]*Intentions allow[^]*exit 0$/);
+    expect(await explain('meshed/stranger till:80')).toMatch(/! Intentions deny[^]*name: stranger, namespace: meshed[^]*exit 2$/);
+    expect(await explain('plain/caller till.meshed')).toMatch(/! "till" accepts only mutual TLS[^]*exit 2$/);
+    expect(await explain('meshed/caller empty')).toMatch(/! The Service meshed\/empty leads to no pod[^]*exit 2$/);
+    expect(await explain('meshed/nobody till')).toMatch(/! No pod runs for meshed\/nobody/);
+    const page = await sh(`coproc { exec ${FROM_LAPTOP} ui -no-browser -port 8555; }; ui=$!; read -r _ <&$COPROC
+      curl -s 127.0.0.1:8555/ui/ || true; kill $ui; wait $ui`);
+    expect(page).toContain('<title>');
+    const refused = /Pod meshed\/till: .*"consul"[^]*ServiceSplitter meshed\/till: [^]*kubectl -n meshed describe httproute lost/;
+    await expect.poll(async () => (await cluster.attempt(`${FROM_LAPTOP} doctor`)).stdout, SLOWLY).toMatch(refused);
+    expect(await lictor('doctor || true')).toMatch(refused);
+    const inSidecar = 'kubectl -n meshed exec stranger -c consul-dataplane -- lictor troubleshoot proxy -upstream-ip 240.0.9.9';
+    expect(await sh(inSidecar)).toContain('lictor kubernetes explain');
+    await sh('kubectl -n meshed delete servicesplitter/till httproute/lost');
+  });
+
   it('get 403 without an intention at ports that name HTTP, which `top` shows, and never the answer of another port', async () => {
     const ports = [
       { name: 'http', port: 80, targetPort: 8080 },
@@ -102,6 +213,8 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     await expect.poll(() => call('stranger', 'http://secret/'), SLOWLY).toContain('403 Forbidden');
     await expect.poll(() => lictor('top -once'), SLOWLY).toMatch(/^stranger +secret +http /m);
     expect(await sh('kubectl -n meshed logs stranger -c consul-dataplane')).toContain('the intentions deny a call');
+    await expect.poll(async () => call('stranger', `http://${await addressOf('secret')}:8080/`), SLOWLY).toContain('403 Forbidden');
+    expect(await lictor('intention suggest')).toMatch(/These calls are denied[^]*^stranger +secret /m);
     await apply('meshed', allow('secret', 'stranger'));
     await expect.poll(() => call('stranger', 'http://secret/'), SLOWLY).toBe('secret 8080');
     expect(await call('stranger', 'http://secret:90/')).toContain('403 Forbidden');
@@ -110,7 +223,12 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
   it('keep their session affinity, their slow answers and their metrics', async () => {
     const annotations = { 'prometheus.io/scrape': 'true', 'prometheus.io/port': '9100', 'prometheus.io/path': '/stats' };
     const pods = ['sticky-0', 'sticky-1'].map((name) => pod(name, { listeners: [...WEB, { port: 9100 }], annotations }));
-    await apply('meshed', service('sticky', { sessionAffinity: 'ClientIP' }), speaksHttp('sticky'), ...pods);
+    await apply(
+      'meshed',
+      service('sticky', { sessionAffinity: 'ClientIP' }),
+      resource('ServiceDefaults', 'sticky', { protocol: 'http' }),
+      ...pods,
+    );
     for (const caller of ['caller', 'envoy']) await expect.poll(() => call(caller, 'http://sticky/'), SLOWLY).toMatch(/^sticky/);
     const slow = Promise.all(['caller', 'envoy'].map((caller) => call(caller, 'http://sticky/cgi-bin/slow')));
     for (const caller of ['caller', 'envoy'])

@@ -58,14 +58,14 @@ kind: ServiceIntentions
 metadata: { name: ports, namespace: more }
 spec:
   destination: { name: ports }
-  sources: [{ name: client, action: allow }, { name: envoy, action: allow }, { name: report, action: allow }]
+  sources: [{ name: client, namespace: shop, action: allow }, { name: envoy, action: allow }, { name: report, action: allow }]
 ---
 apiVersion: consul.hashicorp.com/v1alpha1
 kind: ServiceIntentions
 metadata: { name: ports-admin, namespace: more }
 spec:
   destination: { name: ports-admin }
-  sources: [{ name: client, action: allow }]
+  sources: [{ name: client, namespace: shop, action: allow }]
 ---
 # The namespace shop holds this name.
 apiVersion: v1
@@ -75,4 +75,4 @@ metadata:
   namespace: more
   annotations: { consul.hashicorp.com/connect-service: client }
 spec:
-  containers: [{ name: app, image: "busybox:1.37", command: [sleep, infinity] }]
+  containers: [{ name: app, image: "busybox:1.37", command: [sh, -c, "trap exit TERM; sleep infinity & wait"] }]

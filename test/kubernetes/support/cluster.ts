@@ -64,6 +64,11 @@ export class KubernetesCluster {
     return stdout.trimEnd();
   }
 
+  /** Runs a script in a pod, which is `NAMESPACE POD` in kubectl's words. */
+  inPod(pod: string, script: string): Promise<string> {
+    return this.sh(`kubectl -n ${pod.replace(' ', ' exec -i ')} -- sh 2>/dev/null`, script);
+  }
+
   /** Returns what explains a failure: the pods, the latest warnings, and the end of the logs of Lictor's containers. */
   async describe(): Promise<string> {
     const { stdout } = await this.attempt(`set +e; kubectl get pods -A -o wide; kubectl events -A --types Warning | tail -15

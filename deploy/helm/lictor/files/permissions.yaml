@@ -39,6 +39,20 @@ gateway:
         - watch
         - create
     - apiGroups:
+        - gateway.networking.x-k8s.io
+      resources:
+        - xmeshes
+      verbs:
+        - list
+        - watch
+        - create
+    - apiGroups:
+        - gateway.networking.x-k8s.io
+      resources:
+        - xmeshes/status
+      verbs:
+        - patch
+    - apiGroups:
         - gateway.networking.k8s.io
       resources:
         - gateways
@@ -219,6 +233,13 @@ install.cleanup:
         - list
         - delete
     - apiGroups:
+        - gateway.networking.x-k8s.io
+      resources:
+        - xmeshes
+      verbs:
+        - list
+        - delete
+    - apiGroups:
         - apps
       resources:
         - deployments
@@ -284,6 +305,13 @@ pods:
         - discovery.k8s.io
       resources:
         - endpointslices
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - apps
+      resources:
+        - deployments
       verbs:
         - list
         - watch

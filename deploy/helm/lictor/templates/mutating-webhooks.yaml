@@ -43,9 +43,11 @@ webhooks:
         {{- end }}
     matchConditions:
       {{- if eq $decider "pod" }}
+      {{- /* A copy that `kubectl debug` has made has no metadata, and asks by the variable of its sidecar. */}}
       - name: pod-asks
         expression: >-
-          !({{ $annotation }}.or({{ $label }}).orValue('false') in {{ $no }})
+          !({{ $annotation }}.or({{ $label }}).orValue('false') in {{ $no }}) ||
+          object.spec.?initContainers.orValue([]).exists(c, c.?env.orValue([]).exists(e, e.name == 'LICTOR_POD_METADATA'))
       {{- else }}
       - name: pod-is-silent
         expression: >-

@@ -131,8 +131,9 @@ Usage: {program} intention <subcommand> [options] [args]
   kubernetes: `
 Usage: {program} kubernetes <subcommand> [options]
 
-  The Helm chart runs these commands in its pods. docs/guides/kubernetes.md
-  shows how to install it.
+  Run doctor, explain and ui wherever you have a kubeconfig. The Helm chart
+  runs the other commands in its pods. docs/guides/kubernetes.md shows how to
+  install it.
 `,
 
   kv: `

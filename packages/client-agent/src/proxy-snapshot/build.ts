@@ -75,7 +75,7 @@ export function* buildSnapshot(
       Mesh,
       ProxyDefaults,
       Upstreams,
-      ...(role.kind === 'sidecar' && { Sidecar: readSidecar(role, Upstreams, exposedChecks, reads) }),
+      ...(role.kind === 'sidecar' && { Sidecar: readSidecar(role, { Upstreams, Mesh }, exposedChecks, reads) }),
       ...(Denied && { Denied }),
       ...(role.kind === 'gateway' && {
         Gateway: yield* reuseUnchanged(last?.Gateway, {

@@ -101,3 +101,20 @@ describe('further tagged addresses', () => {
     expect(settle(claimant('web', 1, { TaggedAddresses: { direct: at(8080, '10.0.0.2') } }))).toEqual([]);
   });
 });
+
+describe('an address with pods outside the mesh', () => {
+  const partly = { ...virtual(80), Meta: { 'k8s-partly-meshed': 'true' } };
+  const web = { ...claimant('web', 1, partly, { ManualVirtualIPs: [CLUSTER_IP], AutoVirtualIPs: ['240.0.0.1'] }), allowsPlaintext: true };
+
+  it('is left to Kubernetes while its service is permissive', () => {
+    expect(settle(web)).toEqual(['240.0.0.1 web']);
+  });
+
+  it.each([
+    ['is strict', [{ ...web, allowsPlaintext: false }]],
+    ['has routes', [{ ...web, chain: { ...web.chain, Default: false } }]],
+    ['has a further port that is strict', [web, claimant('admin', 2, { ...virtual(90), ...EXTRA })]],
+  ])('stays in the mesh when its service %s', (_, claimants) => {
+    expect(settle(...claimants)).toContain('240.0.0.1,10.96.0.1 web');
+  });
+});

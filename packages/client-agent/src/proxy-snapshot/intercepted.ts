@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { joinHostPort } from '@lictor/base';
-import { canonicalHost, INTERCEPT_TAGS } from '@lictor/mesh/internal';
+import { canonicalHost, INTERCEPT_TAGS, PARTLY_MESHED_META } from '@lictor/mesh/internal';
 import type { CheckServiceNode, DiscoveryChain, ServiceAddress } from '@lictor/protocol';
 import { type InterceptedPort, isSameName, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
 
@@ -9,6 +9,8 @@ export interface Claimant {
   readonly id: string;
   readonly chain: DiscoveryChain;
   readonly instances: readonly CheckServiceNode[];
+  /** Whether the service is permissive, and the caller may make calls out of the mesh. */
+  readonly allowsPlaintext?: boolean;
 }
 
 /** An upstream's claim to one port of an IP address, or with the port 0 to all of them. The highest rank wins. */
@@ -31,7 +33,7 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
   const manual = new Set(claimants.flatMap(({ chain }) => chain.ManualVirtualIPs ?? []).map(canonicalHost));
   const winners = new Map<string, Claim>();
   const claimsOf = (each: Claimant) => [...virtualClaims(each, manual), ...directClaims(each, direct), ...portClaims(each)];
-  for (const claim of claimants.flatMap(claimsOf)) {
+  for (const claim of withoutPartlyMeshed(claimants.flatMap(claimsOf), claimants)) {
     if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
     if (claim.rank > (winners.get(key)?.rank ?? Number.NEGATIVE_INFINITY)) winners.set(key, claim);
@@ -52,6 +54,20 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
     })),
     InterceptedPorts: ports.filter(isException).map(({ IsDirect: _isDirect, rank: _rank, ...port }) => port),
   };
+}
+
+/**
+ * Leaves an address to the platform's own balancing while some of its instances have no sidecar, so that those keep their share. That needs
+ * all services of the address to accept plain text, and to have no routing that their callers would skip.
+ */
+function withoutPartlyMeshed(claims: readonly Claim[], claimants: readonly Claimant[]): readonly Claim[] {
+  const willing = claimants.filter(({ allowsPlaintext, chain }) => allowsPlaintext === true && chain.Default === true);
+  const tagged = taggedAddresses(willing.flatMap(({ instances }) => instances).filter(({ Service }) => Service.Meta?.[PARTLY_MESHED_META]));
+  const open = new Set(tagged.flatMap(({ tag, address }) => (INTERCEPT_TAGS.isVirtual(tag) ? canonicalHost(address.Address) : [])));
+  if (open.size === 0) return claims;
+  const ids = new Set(willing.map(({ id }) => id));
+  for (const { Address, Upstream } of claims) if (!ids.has(Upstream)) open.delete(Address);
+  return claims.filter(({ Address }) => !open.has(Address));
 }
 
 /** @param manual the manual virtual IPs of all upstreams */

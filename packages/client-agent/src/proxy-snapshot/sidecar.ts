@@ -1,12 +1,13 @@
-import type { CheckServiceNode, DiscoveryChain, ExposePath } from '@lictor/protocol';
-import { type ProxySnapshot, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
+import { meshSchema } from '@lictor/mesh/internal';
+import { type CheckServiceNode, decode, type DiscoveryChain, type ExposePath } from '@lictor/protocol';
+import { foldName, type ProxySnapshot, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
 import { type Claimant, settleIntercepted } from './intercepted.ts';
 import type { SnapshotReads } from './reads.ts';
 
 export function readSidecar(
   { Proxy, allowed }: CompletedProxy,
-  upstreams: ProxySnapshot['Upstreams'],
+  { Upstreams: upstreams, Mesh }: Pick<ProxySnapshot, 'Upstreams' | 'Mesh'>,
   ExposedChecks: readonly ExposePath[],
   reads: SnapshotReads,
 ): SidecarSnapshot {
@@ -16,17 +17,26 @@ export function readSidecar(
   return {
     ExposedChecks,
     AgentAddress: reads.config.advertiseAddress,
-    ...(Proxy.Mode === 'transparent' ? settleIntercepted(readClaimants(Proxy, upstreams, reads)) : { Intercepted: [] }),
+    ...(Proxy.Mode === 'transparent' ? settleIntercepted(readClaimants(Proxy, upstreams, Mesh, reads)) : { Intercepted: [] }),
     Destinations: allowed.filter(({ Destination }) => Destination !== undefined),
     TerminatedUpstreams: terminated.map(([id]) => id),
   };
 }
 
-function readClaimants(proxy: CompletedProxy['Proxy'], upstreams: ProxySnapshot['Upstreams'], reads: SnapshotReads): readonly Claimant[] {
+function readClaimants(
+  proxy: CompletedProxy['Proxy'],
+  upstreams: ProxySnapshot['Upstreams'],
+  mesh: ProxySnapshot['Mesh'],
+  reads: SnapshotReads,
+): readonly Claimant[] {
+  const listed = reads.read('Catalog.StrictServices', {}, { token: reads.token, datacenter: reads.config.datacenter }).value;
+  const mayLeaveMesh = listed !== undefined && !decode(meshSchema, mesh ?? {}).TransparentProxy.MeshDestinationsOnly;
+  const strict = new Set(listed?.map(({ Name }) => foldName(Name)));
   return proxy.Upstreams.filter(hasVirtualIp).flatMap(({ DestinationName: Name, DestinationPeer: Peer }) => {
     const id = upstreamId({ Name, Datacenter: '', IsQuery: false, Peer });
     const chain = upstreams[id]?.Chain;
-    return chain === undefined ? [] : { id, chain, instances: Peer === '' ? readInstances(chain, reads) : [] };
+    const allowsPlaintext = mayLeaveMesh && Peer === '' && !strict.has(foldName(Name));
+    return chain === undefined ? [] : { id, chain, allowsPlaintext, instances: Peer === '' ? readInstances(chain, reads) : [] };
   });
 }
 

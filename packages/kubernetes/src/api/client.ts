@@ -63,7 +63,7 @@ export function connectToKubernetes(
  * The official client supplies the credentials. Its generated calls are not used, because they open a connection for each request and
  * drop the fields that their models lack. Its watches end before their first bookmark, and hide their failures.
  */
-class KubeClient implements KubeApi {
+export class KubeClient implements KubeApi {
   readonly #config: KubeConfig;
   readonly #deps: KubeClientDeps;
   readonly #server: string;

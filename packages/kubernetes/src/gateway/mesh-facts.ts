@@ -4,7 +4,7 @@ import type { Answer, QueryOptions } from '@lictor/sdk';
 import { ENDPOINT_SLICES, nameOfKey, PODS, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
-import { recordPrefixOf, textsOf } from '../identity/records.ts';
+import { recordPrefixOf, textsOf } from '../common/records.ts';
 import { MANUAL_SLICES, OWN_PODS, trimPod, trimService } from '../pods/objects.ts';
 import { PodSelection } from '../pods/selection.ts';
 import { entryKeyOf } from '../resources/entry-plan.ts';

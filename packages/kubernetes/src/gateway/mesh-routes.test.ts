@@ -37,7 +37,7 @@ describe('a route whose parent is a Service', () => {
       { DirectResponse: { StatusCode: 500 } },
     ]);
     expect(own.statusOf('HTTPRoute', 'shop/new').parents?.[0]?.conditions).toMatchObject([{ status: 'True' }, { status: 'True' }]);
-    expect(findOwnField(parseConfigEntry(own.plan().entries.get('service-router/web')?.entry))).toBe('DirectResponse');
+    expect(findOwnField(parseConfigEntry(own.plan().entries.get('service-router/web')!.entry))).toBe('DirectResponse');
   });
 
   it('splits by weight, and fails the share of a missing backend', () => {

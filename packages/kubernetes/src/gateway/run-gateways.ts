@@ -3,12 +3,14 @@ import { SliceQueue } from '@lictor/base/system';
 import { WorkQueue } from '../api/work-queue.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { publishProblems } from '../common/problems.ts';
 import { nameStoreOf } from '../identity/name-store.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { followMeshFacts } from './mesh-facts.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { namespaceOf } from './objects.ts';
 import { ServedKinds } from './served-kinds.ts';
+import { storedProblemsOf } from './statuses.ts';
 import { translate } from './translate.ts';
 import type { View } from './view.ts';
 
@@ -38,6 +40,7 @@ export async function runGateways(context: ControllerContext): Promise<void> {
   const known = Promise.all([followMeshFacts(clusterId, context, onMeshChange), kinds.synced, names.loaded]);
   replan();
   await known;
+  publishProblems('routes', () => storedProblemsOf(kinds.objects), clusterId, context);
 
   async function plan(): Promise<void> {
     // Until everything has been listed, a plan would delete the entries of what is missing.

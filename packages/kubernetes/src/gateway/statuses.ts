@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Service } from '../api/resources.ts';
+import type { ObjectProblem } from '../common/problems.ts';
 import type { Attachment } from './attachment.ts';
 import { checkPolicy, findTargetProblem, servicesOfPolicy } from './backend-tls.ts';
-import { CONTROLLER_NAME, parametersOf } from './classes.ts';
+import { CONTROLLER_NAME, isOwnClass, parametersOf } from './classes.ts';
 import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilter } from './consul-objects.ts';
 import { MESH_FEATURES } from './features.ts';
@@ -19,6 +20,7 @@ import {
   namespaceOf,
   type PolicyStatus,
   type Route,
+  ROUTE_KINDS,
   type RouteStatus,
 } from './objects.ts';
 import type { CheckedRoute, RoutesByListener } from './routes.ts';
@@ -136,6 +138,25 @@ export function routeStatusOf(route: Route, checked: CheckedRoute | undefined, n
       return { parentRef: attachment.reference, controllerName: CONTROLLER_NAME, conditions };
     });
   return { parents: replaceOwn(before, own ?? []) };
+}
+
+/** Returns what the stored statuses of Lictor's Gateways and routes say is wrong. */
+export function storedProblemsOf(objects: View['objects']): ObjectProblem[] {
+  const problemsOf = (kind: string, { metadata }: Gateway | Route, statuses: readonly Conditions[]): ObjectProblem[] => {
+    const conditions = statuses.flatMap((status) => status.conditions ?? []);
+    const bad = conditions.filter(
+      ({ type, status }) => status === (type === 'Conflicted' || type === 'PartiallyInvalid' ? 'True' : 'False'),
+    );
+    return [...new Set(bad.map(({ message }) => message))].map((message) => ({ kind, metadata, message }));
+  };
+  const classes = objects.GatewayClass.list().filter(isOwnClass);
+  const gateways = objects.Gateway.list().filter(({ spec }) => classes.some(({ metadata }) => metadata.name === spec.gatewayClassName));
+  return [
+    ...gateways.flatMap((gateway) => problemsOf('Gateway', gateway, [gateway.status ?? {}, ...(gateway.status?.listeners ?? [])])),
+    ...ROUTE_KINDS.flatMap((kind) =>
+      objects[kind].list().flatMap((route) => problemsOf(kind, route, route.status?.parents?.filter(isOwn) ?? [])),
+    ),
+  ];
 }
 
 /** The items of other controllers keep their places. Two controllers that each moved their own to the end would write without an end. */

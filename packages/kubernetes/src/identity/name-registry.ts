@@ -8,7 +8,7 @@ import { SetIndex } from '../common/set-index.ts';
 import { BindingRules } from './binding-rules.ts';
 import type { Claim } from './claim.ts';
 import { GRACE_MS, MeshName } from './mesh-name.ts';
-import { Records } from './records.ts';
+import { Records } from '../common/records.ts';
 import { deleteToken, tokensWithName } from './tokens.ts';
 
 export interface RegistryOptions {

@@ -5,7 +5,7 @@ import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { repeatRounds } from '../common/rounds.ts';
 import { GRACE_MS } from './mesh-name.ts';
 import { NameTable } from './name-table.ts';
-import { Records } from './records.ts';
+import { Records } from '../common/records.ts';
 
 /** Returns the names of the mesh that a part of the controller needs, or undefined while it does not know them all. */
 type NamesInUse = () => Iterable<string> | undefined;

@@ -70,8 +70,7 @@ export class NameTable {
   }
 
   #index(namespace: string, meshName: string, change: 'add' | 'delete'): void {
-    const suffix = suffixOf(namespace);
-    const name = meshName.endsWith(suffix) ? meshName.slice(0, -suffix.length) : meshName;
+    const name = localNameOf(namespace, meshName);
     this.#namespacesByName[change](name, namespace);
     for (const listener of this.#listeners) listener({ namespace, name }, meshName);
   }
@@ -80,4 +79,10 @@ export class NameTable {
 /** A namespace may contain the separator but no underscore, so the last separator of a name is always the one before the namespace. */
 export function suffixOf(namespace: string): string {
   return SEPARATOR + namespace.replaceAll(SEPARATOR, '__');
+}
+
+/** Returns the name that a service of the mesh has in its own namespace. */
+export function localNameOf(namespace: string, meshName: string): string {
+  const suffix = suffixOf(namespace);
+  return meshName.endsWith(suffix) ? meshName.slice(0, -suffix.length) : meshName;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Container, PodDraft } from '../common/annotation-reader.ts';
 import { parsePodOptions } from '../common/annotations.ts';
+import { originalOf } from '../common/pod-copies.ts';
 import { namespaceWith, podWith, prefixed } from '../testing/pod-drafts.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { admitPod } from './pod.ts';
@@ -335,5 +336,23 @@ describe('a pod that Prometheus scrapes', () => {
     [{}, { 'prometheus.io/scheme': 'https' }],
   ])('keeps its annotations with %j %j', (own, more) => {
     expect(inject(scraped(own, more)).metadata.annotations).toMatchObject({ 'prometheus.io/port': '9100' });
+  });
+});
+
+describe('a copy of a pod without its metadata', () => {
+  const own = asking({ 'connect-service-upstreams': 'db:1234' });
+  const { spec } = inject({ ...own, metadata: { ...own.metadata, labels: { app: 'web' } } });
+
+  it('gets the annotations of its original and none of its labels, also at a second call', () => {
+    const { pod, metadata, warnings } = inject({ metadata: { name: 'copy' }, spec });
+    expect(metadata.annotations).toMatchObject(prefixed({ 'connect-service-upstreams': 'db:1234' }));
+    expect([metadata.labels?.['app'], warnings]).toEqual([undefined, []]);
+    expect(originalOf({ metadata: { ...metadata, name: 'copy' } })?.metadata.labels).toMatchObject({ app: 'web' });
+    expect(inject(pod).pod).toEqual(pod);
+  });
+
+  it('is told from a pod whose manifest somebody has copied', () => {
+    const { metadata } = inject({ metadata: { ...own.metadata, labels: { app: 'other' } }, spec });
+    expect(originalOf({ metadata: { ...metadata, name: 'other' } })).toBeUndefined();
   });
 });

@@ -4,9 +4,10 @@ import type { Container, PodDraft } from '../common/annotation-reader.ts';
 import { parsePodOptions, type PodOptions } from '../common/annotations.ts';
 import { COMPATIBILITY_VERSION } from '../common/compatibility.ts';
 import { GROUP, INJECT_STATUS } from '../common/names.ts';
+import { withCarriedMetadata, withOriginalAnnotations } from '../common/pod-copies.ts';
 import { findConflicts } from './conflicts.ts';
 import { injectedContainers, isInjected, keepingEdits, relayedBy } from './containers.ts';
-import { dataplaneVolumes, type Installation } from './dataplane-container.ts';
+import { DATAPLANE_CONTAINER, dataplaneVolumes, type Installation } from './dataplane-container.ts';
 import { type RelayedProbes, relayProbes, restoreProbes } from './probes.ts';
 import { isSelected } from './selection.ts';
 import { findWarnings, WARNINGS } from './warnings.ts';
@@ -19,7 +20,8 @@ const DEFAULT_GRACE_PERIOD_SECONDS = 30;
  * Decides on a new pod, and gives it its sidecar. What an earlier injection has added is worked out again instead of being trusted, so a
  * second call changes nothing, and a copy of a pod gets a sidecar that works today.
  */
-export function admitPod(draft: PodDraft, namespace: Namespace, installation: Installation): Admission<PodDraft> {
+export function admitPod(given: PodDraft, namespace: Namespace, installation: Installation): Admission<PodDraft> {
+  const draft = withOriginalAnnotations(given);
   const selected = isSelected(draft, namespace, installation.settings);
   if (typeof selected === 'string') return { isAllowed: false, problems: [selected] };
   if (!selected || draft.spec === undefined) return { isAllowed: true };
@@ -34,7 +36,10 @@ export function admitPod(draft: PodDraft, namespace: Namespace, installation: In
   const { defaultPreStopSeconds } = installation.settings.connectInject.sidecarProxy.lifecycle;
   const paused = options.sidecar.hasLifecycle ? withPause(pod.spec, defaultPreStopSeconds, former.length === 0) : pod.spec;
   const spec = withSidecar(withUpstreamVariables(paused, options), options, installation, former);
-  return { isAllowed: true, changed: { ...pod, metadata: markedMetadata(pod, options, warnings), spec }, warnings };
+  const metadata = markedMetadata(pod, options, warnings);
+  const carrying = (each: Container): Container =>
+    each.name === DATAPLANE_CONTAINER && options.compatibilityVersion !== '0.2' ? withCarriedMetadata(each, metadata) : each;
+  return { isAllowed: true, changed: { ...pod, metadata, spec: mapContainers(spec, carrying) }, warnings };
 }
 
 function withSidecar(original: PodSpec, options: PodOptions, installation: Installation, former: readonly Container[]): PodSpec {

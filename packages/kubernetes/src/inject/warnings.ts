@@ -2,6 +2,7 @@ import { closestTo } from '@lictor/protocol/internal';
 import { annotationField, type PodDraft } from '../common/annotation-reader.ts';
 import { isExcludedInbound, META_PREFIX, POD_ANNOTATIONS, type PodOptions } from '../common/annotations.ts';
 import { GROUP } from '../common/names.ts';
+import { COPY_OF } from '../common/pod-copies.ts';
 import { ownContainers } from './own-containers.ts';
 import { probedPort } from './probes.ts';
 
@@ -11,7 +12,7 @@ export const WARNINGS = 'connect-inject-warnings';
 /** Looking for a similar name takes time, and a pod can have thousands of annotations. */
 const MAX_WARNINGS = 10;
 
-const KNOWN: readonly string[] = ['connect-inject', ...POD_ANNOTATIONS, 'connect-inject-status', WARNINGS];
+const KNOWN: readonly string[] = ['connect-inject', ...POD_ANNOTATIONS, 'connect-inject-status', COPY_OF, WARNINGS];
 
 /** The annotations of consul-k8s that never have an effect here, by the reason. */
 const OBSOLETE: Readonly<Record<string, readonly string[]>> = {

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { isObject, joinHostPort } from '@lictor/base';
-import { INTERCEPT_TAGS } from '@lictor/mesh/internal';
+import { INTERCEPT_TAGS, PARTLY_MESHED_META } from '@lictor/mesh/internal';
 import type { NodeService, ServiceAddress } from '@lictor/protocol';
-import type { KubeNode, Pod } from '../api/resources.ts';
+import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { isExcludedInbound, type PodOptions } from '../common/annotations.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { DATAPLANE } from '../common/names.ts';
@@ -27,12 +27,13 @@ export interface Placement {
   readonly pod: Pod;
   readonly node: KubeNode | undefined;
   readonly options: PodOptions;
+  readonly partlyMeshed: readonly Service[];
   readonly clusterId: string;
 }
 
 /** Returns each service of a pod with its sidecar. Only the first sidecar makes the pod's calls, and gets what is redirected to the pod. */
 export function sidecarInstances(placement: Placement, services: readonly ProvidedService[], isHeadless: boolean): Instance[] {
-  const { pod, options } = placement;
+  const { pod, options, partlyMeshed } = placement;
   const isCurrent = options.compatibilityVersion !== '0.2';
   // Without a firewall before it, an application is safe only at the loopback address.
   const LocalServiceAddress = (isCurrent && options.transparent && pod.status?.podIP) || '127.0.0.1';
@@ -52,6 +53,7 @@ export function sidecarInstances(placement: Placement, services: readonly Provid
     const common = commonFields(placement, service?.metadata.name, {
       ...(isExtraPort && { 'k8s-extra-port': 'true' }),
       ...(isCallerOnly && { [CALLER_ONLY_META]: 'true' }),
+      ...(isCurrent && service && partlyMeshed.includes(service) && { [PARTLY_MESHED_META]: 'true' }),
       ...(isCurrent && service?.spec?.sessionAffinity === 'ClientIP' && { 'k8s-session-affinity': 'ClientIP' }),
     });
     const Proxy = {

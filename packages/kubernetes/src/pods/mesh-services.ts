@@ -65,8 +65,11 @@ export function withAccountFirst(pod: Pod, services: readonly ProvidedService[],
   if (services[0]?.service?.metadata.name === name) return services;
   // The port stays for the calls that are under way when the Service turns to other pods.
   const [selected] = meshServicesOf(pod, [namesake], { serviceNames: [], servicePorts: [], kubernetesService: undefined });
-  const identity = { ...meshService(name, selected?.port ?? 0, undefined), isCallerOnly: true };
-  return [identity, ...services.filter((each) => each.name !== name)];
+  return [callerOnly(name, selected?.port ?? 0), ...services.filter((each) => each.name !== name)];
+}
+
+export function callerOnly(name: string, port: number): ProvidedService {
+  return { ...meshService(name, port, undefined), isCallerOnly: true };
 }
 
 /** Returns the service of a pod that gets the connections to a port of `service`, which is one of those that select the pod. */
@@ -170,7 +173,7 @@ function fallbackName(pod: Pod): string {
 }
 
 /** A Deployment adds a hash to the names of its ReplicaSets, and a CronJob adds the minute since 1970 to those of its Jobs. */
-function workloadOf({ metadata }: Pod): string {
+export function workloadOf({ metadata }: Pod): string {
   const { kind, name } = metadata.ownerReferences?.[0] ?? { kind: 'Pod', name: metadata.name };
   const hash = `-${metadata.labels?.['pod-template-hash']}`;
   if (kind === 'ReplicaSet' && name.endsWith(hash)) return name.slice(0, -hash.length);

@@ -1,12 +1,14 @@
-import { type EndpointSlice, keyOf, type KubeNode, type KubeObject, type Pod, type Service } from '../api/resources.ts';
+import { type Deployment, type EndpointSlice, keyOf, type KubeNode, type KubeObject, type Pod, type Service } from '../api/resources.ts';
 import type { Container } from '../common/annotation-reader.ts';
 import { GROUP, INJECT_STATUS } from '../common/names.ts';
 
 /** consul-k8s gives its pods the same status, and this label besides. They stay its own while both run in one cluster. */
 export const OWN_PODS = `${INJECT_STATUS}=injected,!${GROUP}/connect-inject-managed-by`;
-/** The slices of Services with a selector say nothing new, and change all the time. */
+/** The slices of Services with a selector change all the time, and only show which of their pods are outside the mesh. */
+export const MANAGED_SLICES = 'endpointslice.kubernetes.io/managed-by=endpointslice-controller.k8s.io';
 export const MANUAL_SLICES = 'endpointslice.kubernetes.io/managed-by!=endpointslice-controller.k8s.io';
 export const IGNORE_LABEL = `${GROUP}/service-ignore`;
+export const SERVICE_LABEL = 'kubernetes.io/service-name';
 const REGION_LABEL = 'topology.kubernetes.io/region';
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
 /** This condition of a pod turns true when its sandbox has an address. */
@@ -46,6 +48,23 @@ export function trimService(service: Service): Service {
   } as Service;
 }
 
+/** Keeps the names of the pods that get calls. */
+export function trimSlice(slice: EndpointSlice): EndpointSlice {
+  const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+  const endpoints = ready.map(({ targetRef }) => ({ addresses: [], targetRef: pick(targetRef, 'name') }));
+  return {
+    metadata: { ...identify(slice), labels: pick(slice.metadata.labels, SERVICE_LABEL) },
+    addressType: '',
+    endpoints,
+  } as EndpointSlice;
+}
+
+/** Keeps the reason why a Deployment cannot create pods. */
+export function trimDeployment(deployment: Deployment): Deployment {
+  const conditions = deployment.status?.conditions?.filter(({ type, status }) => type === 'ReplicaFailure' && status === 'True');
+  return { metadata: identify(deployment), status: { conditions } } as Deployment;
+}
+
 export function trimNode(node: KubeNode): KubeNode {
   return {
     metadata: { ...identify(node), labels: pick(node.metadata.labels, REGION_LABEL, ZONE_LABEL) },
@@ -58,7 +77,7 @@ export function hasSelector({ spec }: Service): boolean {
 }
 
 export function serviceKeyOf({ metadata: { namespace, labels } }: EndpointSlice): string {
-  return keyOf({ namespace, name: labels?.['kubernetes.io/service-name'] ?? '' });
+  return keyOf({ namespace, name: labels?.[SERVICE_LABEL] ?? '' });
 }
 
 export function isNodeReady(node: KubeNode | undefined): boolean {

@@ -2,20 +2,23 @@ import type { Upstream } from '@lictor/protocol';
 import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { parsePodOptions } from '../common/annotations.ts';
 import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed } from '../common/names.ts';
+import { originalOf } from '../common/pod-copies.ts';
 import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { NameTable } from '../identity/name-table.ts';
 import type { VirtualIp } from './address-book.ts';
 import { type PodGateway, parseGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
-import { accountOf, clusterIpsOf, type ProvidedService, meshServicesOf, withAccountFirst } from './mesh-services.ts';
+import { accountOf, callerOnly, clusterIpsOf, type ProvidedService, meshServicesOf, withAccountFirst } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
 import type { ProtocolVote } from './protocols.ts';
 
 /** What a pod's place in the mesh depends on, besides the pod itself. */
 export interface Surroundings {
-  /** The Services that select the pod. */
+  /** The Services that select the pod, or the original of a copy. */
   readonly services: readonly Service[];
+  /** Those among them that also have ready pods outside the mesh. */
+  readonly partlyMeshed?: readonly Service[];
   /** The Service that has the name of the pod's account. */
   readonly namesake?: Service | undefined;
   readonly node: KubeNode | undefined;
@@ -45,12 +48,17 @@ export interface PodPlan {
 export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtualIps: [], protocols: [], problems: [] };
 
 /** Returns what the mesh should have of a pod. */
-export function planPod(pod: Pod, { services, namesake, node, names, holderOf, clusterId, settings }: Surroundings): PodPlan {
+export function planPod(
+  pod: Pod,
+  { services, partlyMeshed = [], namesake, node, names, holderOf, clusterId, settings }: Surroundings,
+): PodPlan {
   const { namespace = '' } = pod.metadata;
   const { options, problems: invalid } = parsePodOptions(pod, settings);
-  const selected = meshServicesOf(pod, services, options);
+  const original = originalOf(pod);
+  const selected = meshServicesOf(original ?? pod, services, options);
   const isNamed = options.compatibilityVersion === '0.2' || options.serviceNames.length > 0 || options.kubernetesService !== undefined;
-  const provided = isNamed || namesake === undefined ? selected : withAccountFirst(pod, selected, namesake);
+  const ordered = isNamed || namesake === undefined ? selected : withAccountFirst(pod, selected, namesake);
+  const provided = original === undefined ? ordered : ordered.slice(0, 1).map(({ name, port }) => callerOnly(name, port));
   const { gateway, problems: invalidForGateway } = parseGateway(pod, provided[0]?.service);
   const problems = [...invalid, ...invalidForGateway].map((message): PodProblem => ({ reason: 'InvalidAnnotation', message }));
   if (gateway === undefined && pod.metadata.annotations?.[GATEWAY_KIND]) return { ...NO_PLAN, problems };
@@ -60,12 +68,10 @@ export function planPod(pod: Pod, { services, namesake, node, names, holderOf, c
   const named =
     gateway === undefined
       ? provided.map((each) => ({ ...each, name: names.meshNameOf(namespace, each.name) }))
-      : provided
-          .slice(0, 1)
-          .map((each) => ({
-            ...each,
-            name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, names, settings),
-          }));
+      : provided.slice(0, 1).map((each) => ({
+          ...each,
+          name: gatewayNameOf(options.serviceNames[0] ?? gateway.name ?? each.name, namespace, names, settings),
+        }));
   const claimOf = ({ name }: ProvidedService): Claim => ({ name, namespace, account: accountOf(pod), gateway: gateway?.kind });
   const { admitted, waiting, refusals } = admit(named, namespace, holderOf, settings);
   if (isFinished(pod)) {
@@ -74,7 +80,7 @@ export function planPod(pod: Pod, { services, namesake, node, names, holderOf, c
   }
 
   const upstreams = options.upstreams.map((upstream) => inOwnNamespace(upstream, namespace, names));
-  const placement = { pod, node, options: { ...options, upstreams }, clusterId };
+  const placement = { pod, node, options: { ...options, upstreams }, partlyMeshed, clusterId };
   const isHeadless = provided.some(({ fronts }) => fronts.some(({ spec }) => spec?.clusterIP === 'None'));
   const instances = (): Instance[] =>
     gateway === undefined

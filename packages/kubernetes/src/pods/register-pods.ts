@@ -1,10 +1,22 @@
-import { ENDPOINT_SLICES, NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
+import { type Deployment, DEPLOYMENTS, ENDPOINT_SLICES, NODES, type Pod, PODS, SERVICES } from '../api/resources.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { publishProblems, type ObjectProblem } from '../common/problems.ts';
 import { repeatRounds } from '../common/rounds.ts';
 import { API_HOST, keepAuthMethod } from '../identity/auth-method.ts';
 import { sweepTokens } from '../identity/tokens.ts';
-import { isFinished, isNodeReady, MANUAL_SLICES, OWN_PODS, trimNode, trimPod, trimService } from './objects.ts';
+import {
+  isFinished,
+  isNodeReady,
+  MANAGED_SLICES,
+  MANUAL_SLICES,
+  OWN_PODS,
+  trimDeployment,
+  trimNode,
+  trimPod,
+  trimService,
+  trimSlice,
+} from './objects.ts';
 import { portProtocolsOf } from './protocols.ts';
 import { Roster } from './roster.ts';
 
@@ -20,14 +32,24 @@ export async function registerPods(context: ControllerContext, apiHost = API_HOS
   const pods = informers.of(PODS, { labelSelector: OWN_PODS, trim: trimPod });
   const services = informers.of(SERVICES, { trim: trimService });
   const slices = informers.of(ENDPOINT_SLICES, { labelSelector: MANUAL_SLICES });
+  const managedSlices = informers.of(ENDPOINT_SLICES, { labelSelector: MANAGED_SLICES, trim: trimSlice });
+  const deployments = informers.of(DEPLOYMENTS, { trim: trimDeployment });
   const nodes = informers.of(NODES, { trim: trimNode });
   const authMethod = settings.global.acls.manageSystemACLs ? keepAuthMethod(apiHost, context) : undefined;
-  await new Roster({ pods, services, slices, nodes, clusterId, authMethod }, context).start();
+  const roster = new Roster({ pods, services, slices, managedSlices, nodes, clusterId, authMethod }, context);
+  await roster.start();
   planned.resolve();
+  publishProblems('pods', () => [...roster.problems(), ...deployments.list().flatMap(refusalsOf)], clusterId, context);
 
   // A pod of a lost node terminates for ever, because only its kubelet could confirm the end.
   const isDead = (pod: Pod): boolean =>
     isFinished(pod) || (pod.metadata.deletionTimestamp !== undefined && !isNodeReady(nodes.get({ name: pod.spec?.nodeName ?? '' })));
   const sweep = (): Promise<void> => sweepTokens({ cached: (name) => pods.get(name), isDead }, context);
   void authMethod?.then(() => repeatRounds(sweep, 'cannot delete the tokens of dead pods', context));
+}
+
+/** A pod that the webhook refuses, or whose injected containers a policy refuses, never exists, so only its Deployment tells of it. */
+function refusalsOf({ metadata, status }: Deployment): ObjectProblem[] {
+  const messages = (status?.conditions ?? []).map(({ message = '' }) => message);
+  return messages.filter((message) => /consul[.-]/.test(message)).map((message) => ({ kind: DEPLOYMENTS.kind, metadata, message }));
 }

@@ -1,9 +1,11 @@
 import { coalesce, messageOf, sleep, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import type { Informer } from '../api/informer.ts';
-import { type EndpointSlice, keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service } from '../api/resources.ts';
+import { type EndpointSlice, keyOf, type KubeNode, nameOfKey, type Pod, PODS, type Service, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { catalogNodeOf, GROUP } from '../common/names.ts';
+import { originalOf } from '../common/pod-copies.ts';
+import type { ObjectProblem } from '../common/problems.ts';
 import { SetIndex } from '../common/set-index.ts';
 import { NameRegistry } from '../identity/name-registry.ts';
 import { nameStoreOf } from '../identity/name-store.ts';
@@ -12,7 +14,7 @@ import { CatalogWriter, type Tenants } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
 import { accountOf } from './mesh-services.ts';
 import type { Tenant } from './node-changes.ts';
-import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf } from './objects.ts';
+import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf, serviceKeyOf } from './objects.ts';
 import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
 import { portProtocolsOf } from './protocols.ts';
 import { PodSelection, selects } from './selection.ts';
@@ -22,6 +24,7 @@ export interface RosterSources {
   readonly pods: Informer<Pod>;
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
+  readonly managedSlices: Informer<EndpointSlice>;
   readonly nodes: Informer<KubeNode>;
   readonly clusterId: string;
   /** Resolves when the auth method exists. It is undefined without ACLs. */
@@ -31,7 +34,10 @@ export interface RosterSources {
 /** When a Service turns to other pods, the former ones stay for this long, so that its callers are never left without any. */
 const SWITCH_OVERLAP_MS = 1000;
 
-type Member = Tenant & Pick<PodPlan, 'virtualIps' | 'protocols'>;
+const PARTLY_MESHED =
+  'Some pods of this Service have no sidecar. Callers in the mesh reach those only while a ServiceDefaults sets mutualTLSMode to "permissive".';
+
+type Member = Tenant & Pick<PodPlan, 'virtualIps' | 'protocols' | 'problems'>;
 
 /** Keeps the plan of each pod current, and passes its parts on to the registry of names, the catalog, the virtual IPs and the protocols. */
 export class Roster implements Tenants {
@@ -45,6 +51,8 @@ export class Roster implements Tenants {
   readonly #members = new Map<string, Member>();
   readonly #byNode = new SetIndex<Member>();
   readonly #byAddress = new SetIndex<Member>();
+  /** By the key of their Service, the slices with a ready pod outside the mesh. */
+  readonly #slicesWithPlainPods = new SetIndex<string>();
   /** The keys of the pods whose plans may be out of date. */
   readonly #stale = new Set<string>();
   #planSoon = (): void => undefined;
@@ -61,7 +69,7 @@ export class Roster implements Tenants {
 
   /** Resolves when all pods are planned, and the writing has begun. */
   async start(): Promise<void> {
-    const { pods, services, slices, nodes } = this.#sources;
+    const { pods, services, slices, managedSlices, nodes } = this.#sources;
     const { signal } = this.#context;
     const store = nameStoreOf(this.#context);
     let isPlanned = false;
@@ -70,7 +78,8 @@ export class Roster implements Tenants {
     slices.onChange((current, previous) => this.#selection.replaceSlice(current, previous).forEach((key) => this.#touch(key)));
     nodes.onChange((current, previous, name) => this.#onNode(current, previous, name));
     pods.onChange((_current, _previous, key) => this.#touch(key));
-    await Promise.all([pods.synced, services.synced, slices.synced, nodes.synced, store.loaded, this.#names.start()]);
+    await Promise.all([pods.synced, services.synced, slices.synced, managedSlices.synced, nodes.synced, store.loaded, this.#names.start()]);
+    managedSlices.onChange((current, previous, key) => this.#onManagedSlice(current, previous, key));
     store.table.onChange((changed, meshName) => changed.name !== meshName && this.#touchCallersOf(changed));
     // Of two namespaces that want a name without a record, the one with the oldest pod gets it.
     this.#stale.clear();
@@ -85,6 +94,11 @@ export class Roster implements Tenants {
 
   nodes(): Iterable<string> {
     return this.#byNode.keys();
+  }
+
+  *problems(): Iterable<ObjectProblem> {
+    for (const { pod, problems } of this.#members.values())
+      for (const { message } of problems) yield { kind: PODS.kind, metadata: pod.metadata, message };
   }
 
   tenantsOf(node: string): Tenant[] {
@@ -115,6 +129,16 @@ export class Roster implements Tenants {
     const touchOthers = (): void => others.forEach((key) => this.#touch(key));
     if (previous === undefined || selected.size === 0 || others.length === 0) touchOthers();
     else void sleep(this.#context.clock, SWITCH_OVERLAP_MS, this.#context.signal).then(touchOthers, () => undefined);
+  }
+
+  #onManagedSlice(current: EndpointSlice | undefined, previous: EndpointSlice | undefined, key: string): void {
+    const { pods, services } = this.#sources;
+    const service = serviceKeyOf((current ?? previous)!);
+    const hasPlainPod = current?.endpoints?.some(({ targetRef }) => !pods.get({ ...nameOfKey(key), name: targetRef?.name ?? '' }));
+    const before = this.#slicesWithPlainPods.get(service).size;
+    this.#slicesWithPlainPods[hasPlainPod ? 'add' : 'delete'](service, key);
+    if (before === this.#slicesWithPlainPods.get(service).size) return;
+    for (const pod of this.#selection.podsOf(services.get(nameOfKey(service)))) this.#touch(pod);
   }
 
   #onNode(current: KubeNode | undefined, previous: KubeNode | undefined, name: string): void {
@@ -148,7 +172,7 @@ export class Roster implements Tenants {
 
   #plan(key: string): void {
     const pod = this.#sources.pods.get(nameOfKey(key));
-    const { claims, needed, instances, virtualIps, protocols } = pod === undefined ? NO_PLAN : this.#planOf(pod);
+    const { claims, needed, instances, virtualIps, protocols, problems } = pod === undefined ? NO_PLAN : this.#planOf(pod);
     for (const { namespace, name } of claims) nameStoreOf(this.#context).table.hold(namespace, name);
     this.#names.setClaims(key, claims);
     const previous = this.#members.get(key);
@@ -159,7 +183,7 @@ export class Roster implements Tenants {
     if (pod === undefined) return void this.#members.delete(key);
     const isSettled = instances.length === 0 || needed.every((claim) => this.#names.isGranted(claim));
     const wanted = isSettled ? instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) : undefined;
-    const member = { pod, wanted, virtualIps, protocols };
+    const member = { pod, wanted, virtualIps, protocols, problems };
     this.#members.set(key, member);
     this.#index(member, 'add');
   }
@@ -167,9 +191,13 @@ export class Roster implements Tenants {
   #planOf(pod: Pod): PodPlan {
     const { settings, events } = this.#context;
     const namesake = this.#sources.services.get({ namespace: pod.metadata.namespace, name: accountOf(pod) });
+    const services = this.#selection.servicesOf(originalOf(pod) ?? pod);
+    const partlyMeshed = services.filter(({ metadata }) => this.#slicesWithPlainPods.get(keyOf(metadata)).size > 0);
+    for (const service of partlyMeshed) events.warn(SERVICES, service, 'PartlyMeshed', PARTLY_MESHED);
     const plan = planPod(pod, {
       namesake: accountOf(pod) !== 'default' && selects(namesake) ? namesake : undefined,
-      services: this.#selection.servicesOf(pod),
+      services,
+      partlyMeshed,
       node: this.#nodeOf(pod),
       names: nameStoreOf(this.#context).table,
       holderOf: (name) => this.#names.holderOf(name),

@@ -3,7 +3,7 @@ import { WorkQueue } from '../api/work-queue.ts';
 import { readClusterId } from '../common/cluster-id.ts';
 import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
-import { Records } from '../identity/records.ts';
+import { Records } from '../common/records.ts';
 import { AddressBook, type VirtualIp } from './address-book.ts';
 
 /** The servers keep this many manual virtual IPs for a service, all of IPv4. */

@@ -13,6 +13,9 @@ export function destinationServerName(address: string, service: string, datacent
   return `destination.${address.replaceAll(/[.:]/g, '-')}.${service}.default.${datacenter}.internal.${trustDomain}`.toLowerCase();
 }
 
+/** The meta of a sidecar whose virtual addresses also lead to instances outside the mesh. */
+export const PARTLY_MESHED_META = 'k8s-partly-meshed';
+
 /**
  * The tagged addresses by which a sidecar attracts the connections of transparent proxies. All but the first two are numbered, as in
  * `virtual-2`, because a pod can be behind several Services and ports.

@@ -121,6 +121,53 @@ spec:
                               remove:
                                 type: array
                                 items: { type: string }
+                          pathRewrite: { type: string }
+                          hostRewrite: { type: string }
+                          splits:
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                weight: { type: integer }
+                                service: { type: string }
+                                serviceSubset: { type: string }
+                                requestHeaders:
+                                  type: object
+                                  properties:
+                                    add:
+                                      type: object
+                                      additionalProperties: { type: string }
+                                    set:
+                                      type: object
+                                      additionalProperties: { type: string }
+                                    remove:
+                                      type: array
+                                      items: { type: string }
+                                responseHeaders:
+                                  type: object
+                                  properties:
+                                    add:
+                                      type: object
+                                      additionalProperties: { type: string }
+                                    set:
+                                      type: object
+                                      additionalProperties: { type: string }
+                                    remove:
+                                      type: array
+                                      items: { type: string }
+                                namespace: { type: string }
+                                partition: { type: string }
+                          redirect:
+                            type: object
+                            properties:
+                              scheme: { type: string }
+                              hostname: { type: string }
+                              port: { type: integer }
+                              statusCode: { type: integer }
+                          directResponse:
+                            type: object
+                            properties:
+                              statusCode: { type: integer }
                           namespace: { type: string }
                           partition: { type: string }
             status:

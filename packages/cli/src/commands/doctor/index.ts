@@ -1,3 +1,4 @@
+import { KUBERNETES_PROBLEMS } from '@lictor/mesh/internal';
 import type { DoctorCheck, DoctorFinding, DoctorReport } from '@lictor/protocol';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -6,6 +7,7 @@ import { listFlag, stringFlag } from '../../framework/flag-types.ts';
 import { print } from '../../framework/io.ts';
 import { escapeUnprintable } from '../../text/printable.ts';
 import { diagnoseEarlierAgent } from './earlier-agent.ts';
+import { withKubernetesChecks } from './kubernetes.ts';
 import { renderReport } from './render.ts';
 
 /** The severities that fail the command, by the value of -fail-on. */
@@ -22,7 +24,8 @@ Usage: {program} doctor [options]
 
   Checks the agent's datacenter: quorum, gossip, clocks, disks, memory,
   versions, certificates, sync, sidecars, upstreams, entries and snapshots.
-  Each finding comes with its remedy. The command changes nothing.
+  On Kubernetes it also checks pods, resources and routes. Each finding comes
+  with its remedy. The command changes nothing.
 
   The exit code is 2 for a finding of the severity in -fail-on or a higher one,
   else 3 if a check could not be completed, and else 0. It is 1 if the agent
@@ -50,7 +53,7 @@ Usage: {program} doctor [options]
 
 async function fetchReport(client: LictorClient): Promise<DoctorReport> {
   try {
-    return await client.agent.doctor();
+    return await withKubernetesChecks(await client.agent.doctor(), client);
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return diagnoseEarlierAgent(client);
     throw error;
@@ -59,7 +62,7 @@ async function fetchReport(client: LictorClient): Promise<DoctorReport> {
 
 function without(skipped: readonly string[], report: DoctorReport): DoctorReport {
   const known = report.Checks.map(({ ID }) => ID);
-  const unknown = skipped.find((id) => !known.includes(id));
+  const unknown = skipped.find((id) => !known.includes(id) && !Object.hasOwn(KUBERNETES_PROBLEMS.checks, id));
   if (unknown !== undefined) throw new CommandFailure(`Unknown check: ${unknown}. The checks are ${known.join(', ')}.`);
   return { ...report, Checks: report.Checks.filter(({ ID }) => !skipped.includes(ID)) };
 }

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,6 +6,7 @@ import { joinHostPort, parseHostPort } from '@lictor/base';
 import { type OidcAuthUrlRequest, randomUuid } from '@lictor/protocol';
 import { systemClock, systemRandom } from '@lictor/protocol/system';
 import type { LictorClient } from '@lictor/sdk';
+import { openBrowser } from '../../framework/browser.ts';
 import { type Io, print } from '../../framework/io.ts';
 
 const CALLBACK_PATH = '/oidc/callback';
@@ -49,14 +49,6 @@ async function listen(server: Server, address: string): Promise<string> {
   if (!parsed?.host) throw new Error(`-oidc-callback-listen-addr must be host:port, not ${JSON.stringify(address)}`);
   await once(server.listen(parsed.port, parsed.host), 'listening');
   return `http://${joinHostPort(parsed.host, (server.address() as AddressInfo).port)}${CALLBACK_PATH}`;
-}
-
-function openBrowser({ href }: URL, { env }: Io): void {
-  const program = env['BROWSER'] || (process.platform === 'darwin' ? 'open' : 'xdg-open');
-  // Without a browser, the user opens the printed URL.
-  spawn(program, [href], { env, stdio: 'ignore', detached: true })
-    .on('error', () => undefined)
-    .unref();
 }
 
 /** Any web page can call the listener, so requests without the state of this login are ignored. */

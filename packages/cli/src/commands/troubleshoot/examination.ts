@@ -1,3 +1,6 @@
+import { type Io, print } from '../../framework/io.ts';
+import { printable } from '../../text/printable.ts';
+
 /** The result of one test. */
 export interface Finding {
   readonly isGood: boolean;
@@ -52,6 +55,22 @@ export const REMEDIES = {
     'See whether its instances and their sidecars run and pass their health checks',
   ],
 } as const;
+
+/** Replaces the remedies that need an agent, which the sidecar of a pod does not have. */
+export function withPodRemedies(finding: Finding): Finding {
+  if (finding.isGood) return finding;
+  const remedies = [
+    ...finding.remedies.filter((remedy) => !/\{program\} (?!troubleshoot)/.test(remedy)),
+    "Read the log of this pod's sidecar: kubectl logs POD -c consul-dataplane",
+    'Follow the call from a machine with a kubeconfig: {program} kubernetes explain POD SERVICE',
+  ];
+  return { ...finding, remedies };
+}
+
+export function printFinding({ isGood, message, remedies }: Finding, io: Io): void {
+  print(io, ` ${isGood ? '✓' : '!'} ${printable(message)}`);
+  for (const remedy of remedies) print(io, `  -> ${printable(remedy.replace('{program}', io.program))}`);
+}
 
 export function good(message: string): Finding {
   return { isGood: true, message, remedies: [] };

@@ -2,11 +2,11 @@ import { systemClock } from '@lictor/protocol/system';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
-import { type Io, print } from '../../framework/io.ts';
+import { print } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
 import { adminProxyFlags, openAdminProxy } from './admin-proxy.ts';
 import { askAgentAbout } from './ask-agent.ts';
-import { type Finding, good } from './examination.ts';
+import { good, printFinding, withPodRemedies } from './examination.ts';
 
 const FAILURE = 'Error running the tests';
 
@@ -42,7 +42,7 @@ Usage: {program} troubleshoot proxy [options]
     const summary = ofUpstream.every(({ isGood }) => isGood) ? [good('Upstream resources are valid')] : [];
     const findings = [...ofProxy, ...ofUpstream, ...summary, ...ofAgent];
     print(io, '==> Validation');
-    for (const finding of findings) printFinding(finding, io);
+    for (const finding of findings) printFinding(io.env.KUBERNETES_SERVICE_HOST && io.env.POD_UID ? withPodRemedies(finding) : finding, io);
     if (findings.some(({ isGood }) => !isGood)) return EXIT.ok;
     print(io, '  If you are still experiencing issues, you can:');
     if (whyNoIntentions !== undefined) print(io, `  -> Check the intentions, which were not examined: ${printable(whyNoIntentions)}`);
@@ -51,8 +51,3 @@ Usage: {program} troubleshoot proxy [options]
     return EXIT.ok;
   },
 });
-
-function printFinding({ isGood, message, remedies }: Finding, io: Io): void {
-  print(io, ` ${isGood ? '✓' : '!'} ${printable(message)}`);
-  for (const remedy of remedies) print(io, `  -> ${printable(remedy.replace('{program}', io.program))}`);
-}

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import type { ControllerContext } from '../common/context.ts';
+import { KUBERNETES_RECORDS } from '@lictor/mesh/internal';
+import type { ControllerContext } from './context.ts';
 
 /** Texts by name that must outlast the controller. They are in the servers' KV store, in a folder of this cluster. */
 export class Records {
@@ -44,7 +45,7 @@ export class Records {
 }
 
 export function recordPrefixOf(folder: string, clusterId: string): string {
-  return `lictor/kubernetes/${clusterId}/${folder}/`;
+  return `${KUBERNETES_RECORDS}${clusterId}/${folder}/`;
 }
 
 /** Returns the names and texts of the records among the keys below `prefix`. */

@@ -1,0 +1,131 @@
+import { Buffer } from 'node:buffer';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { delimiter, join } from 'node:path';
+import { KubeConfig, PortForward } from '@kubernetes/client-node';
+import { isObject } from '@lictor/base';
+import { decode, Secret } from '@lictor/protocol';
+import { KubeClient, type KubeClientDeps } from '../api/client.ts';
+import type { KubeApi } from '../api/kube-api.ts';
+import { CONFIG_MAPS, keyOf, PODS, SECRETS } from '../api/resources.ts';
+import { namesOf, SERVER_PORTS } from '../common/names.ts';
+import { type Settings, settingsSchema } from '../common/settings.ts';
+import { isPodReady } from '../pods/objects.ts';
+
+export interface RemoteOptions {
+  /** Empty means the files of `KUBECONFIG`, or else `~/.kube/config`. */
+  readonly kubeconfig: string;
+  /** Empty means the current one. */
+  readonly context: string;
+  /** Empty means any, if the cluster has only one release. */
+  readonly releaseNamespace: string;
+  /** The local port for the servers' API, or 0 for any. */
+  readonly port: number;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Is told why a connection could not be forwarded. */
+  readonly onError: (message: string) => void;
+}
+
+/** A release of the chart, as somebody with a kubeconfig reaches it. */
+export interface RemoteRelease extends Disposable {
+  readonly kube: KubeApi;
+  /** The namespace of the kubeconfig's context. */
+  readonly namespace: string;
+  /** The address on this machine that leads to the HTTP API of a server. */
+  readonly url: string;
+  /** The command that prints the management token. It is empty without ACLs. */
+  readonly tokenCommand: string;
+  /** Returns the management token, which is empty without ACLs. */
+  readToken(): Promise<Secret>;
+}
+
+/** Finds the release, and forwards a local port to its servers through the API server. */
+export async function openRemoteRelease(options: RemoteOptions, deps: KubeClientDeps): Promise<RemoteRelease> {
+  const config = loadConfig(options);
+  const kube = new KubeClient(config, deps);
+  using opening = new DisposableStack();
+  opening.defer(() => kube.close());
+  const settings = await findSettings(kube, options.releaseNamespace);
+  const { namespace } = settings.release;
+  await findServer(kube, settings);
+
+  const sockets = new Set<Socket>();
+  const forward = async (socket: Socket): Promise<void> => {
+    const server = await findServer(kube, settings);
+    const stream = await new PortForward(config).portForward(namespace, server, [SERVER_PORTS.http], socket, null, socket);
+    if (typeof stream === 'function') return;
+    if (socket.destroyed) return stream.terminate();
+    stream.once('close', () => socket.end());
+    socket.once('close', () => stream.terminate());
+  };
+  const listener = createServer((socket) => {
+    sockets.add(socket.on('error', () => undefined).once('close', () => sockets.delete(socket)));
+    forward(socket).catch((error: unknown) => {
+      // The official client rejects with the event of its WebSocket, which is no Error.
+      if (!socket.destroyed)
+        options.onError(`cannot forward a port of a pod in ${namespace}: ${String(isObject(error) ? error['message'] : error)}`);
+      socket.destroy();
+    });
+  });
+  await once(listener.listen(options.port, '127.0.0.1'), 'listening');
+  opening.defer(() => void listener.close());
+  opening.defer(() => sockets.forEach((socket) => socket.destroy()));
+
+  const { manageSystemACLs: hasAcls, bootstrapToken } = settings.global.acls;
+  const [name, key] = [bootstrapToken.secretName || namesOf(settings).bootstrapTokenSecret, bootstrapToken.secretKey || 'token'];
+  const opened = opening.move();
+  return {
+    kube,
+    namespace: config.getContextObject(config.currentContext)?.namespace ?? 'default',
+    url: `http://127.0.0.1:${(listener.address() as AddressInfo).port}`,
+    tokenCommand: hasAcls ? `kubectl -n ${namespace} get secret ${name} -o go-template='{{index .data "${key}" | base64decode}}'` : '',
+    readToken: async () => {
+      const encoded = hasAcls ? (await kube.get(SECRETS, { namespace, name }))?.data?.[key] : '';
+      if (encoded === undefined) throw new Error(`there is no Secret ${namespace}/${name} with the key ${key}`);
+      return new Secret(Buffer.from(encoded, 'base64').toString().trim());
+    },
+    [Symbol.dispose]: () => opened.dispose(),
+  };
+}
+
+/** Of several files the first wins, as in kubectl. */
+function loadConfig({ kubeconfig, context, env }: RemoteOptions): KubeConfig {
+  const named = kubeconfig || env['KUBECONFIG'] || join(env['HOME'] ?? '', '.kube', 'config');
+  const files = named
+    .split(delimiter)
+    .filter((path) => existsSync(path))
+    .map((path) => {
+      const file = new KubeConfig();
+      file.loadFromFile(path);
+      return file;
+    });
+  if (files.length === 0) throw new Error(`there is no kubeconfig at ${named}: name one with -kubeconfig`);
+  const config = new KubeConfig();
+  config.loadFromOptions({
+    clusters: files.flatMap(({ clusters }) => clusters),
+    users: files.flatMap(({ users }) => users),
+    contexts: files.flatMap(({ contexts }) => contexts),
+    currentContext: context || files.map(({ currentContext }) => currentContext).find(Boolean),
+  });
+  if (context !== '' && config.getContextObject(context) === null) throw new Error(`${named} has no context ${context}`);
+  return config;
+}
+
+async function findSettings(kube: KubeApi, namespace: string): Promise<Settings> {
+  const { items } = await kube.list(CONFIG_MAPS, { ...(namespace && { namespace }), labelSelector: 'app=lictor,component=controller' });
+  if (items[0] === undefined)
+    throw new Error(`Lictor's chart is not installed in ${namespace ? `the namespace ${namespace}` : 'this cluster'}`);
+  if (items.length > 1)
+    throw new Error(`choose a release with -release-namespace: ${items.map(({ metadata }) => keyOf(metadata)).join(', ')}`);
+  return decode(settingsSchema, JSON.parse(items[0].data?.['settings.json'] ?? '{}'));
+}
+
+/** Without a quorum no server is ready, and one that runs can still say why. */
+async function findServer(kube: KubeApi, { release: { namespace, helmName } }: Settings): Promise<string> {
+  const labelSelector = `app=lictor,release=${helmName},component=server`;
+  const { items } = await kube.list(PODS, { namespace, labelSelector, fieldSelector: 'status.phase=Running' });
+  const server = items.find(isPodReady) ?? items[0];
+  if (server === undefined) throw new Error(`no server runs: see kubectl -n ${namespace} describe pods -l ${labelSelector}`);
+  return server.metadata.name;
+}
