@@ -38,7 +38,7 @@ Usage: {program} kubernetes explain [options] CALLER SERVICE[:PORT]
         printFinding({ isGood: remedies.length === 0, message, remedies }, io);
         hasFault ||= remedies.length > 0;
       }
-    }).finally(() => servers.close());
+    }).finally(() => void servers.close());
     if (hasFault) return EXIT.other;
     print(io, 'The mesh lets this call pass. If it still fails, look at the application, and at NetworkPolicies.');
     return EXIT.ok;
