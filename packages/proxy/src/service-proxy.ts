@@ -44,7 +44,7 @@ export class ServiceProxy {
     this.inboundListeners = new InboundListeners(this.context);
     this.upstreamListeners = new UpstreamListeners(this.context);
     this.gatewayHost = new GatewayHost(this.context, options);
-    this.exposedPaths = new ExposedPaths(this.context, options);
+    this.exposedPaths = new ExposedPaths(this.context);
     this.#transparent = new TransparentMode(this.context);
     this.context.outboundError = () => this.#transparent.error;
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });

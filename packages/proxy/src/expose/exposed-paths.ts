@@ -6,7 +6,6 @@ import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { DEFAULTS } from '../config/types.ts';
 import { ListenerSet } from '../gateway/listener-set.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
-import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { ExposedPort, type ExposedPortDeps, type ExposedRoute } from './exposed-port.ts';
 
@@ -25,11 +24,11 @@ export class ExposedPaths {
   #applied: ProxySnapshot | undefined;
   #problems: ReadonlySet<string> = new Set();
 
-  constructor(context: ServiceContext, options: ProxyOptions) {
+  constructor(context: ServiceContext) {
     const { clock, logger } = context.deps;
     this.#context = context;
     this.#logger = logger.named('expose');
-    this.listeners = new ListenerSet(context, options, this.#logger);
+    this.listeners = new ListenerSet(context, this.#logger);
     this.#portDeps = {
       clock,
       stats: context.inboundStats,

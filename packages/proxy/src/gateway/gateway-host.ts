@@ -32,7 +32,7 @@ export class GatewayHost {
     this.#context = context;
     this.#options = options;
     this.#logger = context.deps.logger.named('gateway');
-    this.listeners = new ListenerSet(context, options, this.#logger, () => context.registry.suspension);
+    this.listeners = new ListenerSet(context, this.#logger, () => context.registry.suspension);
     context.mesh.observe({
       onSuspended: (closesStreams) => (closesStreams ? this.listeners.closeConnections() : this.listeners.drainConnections()),
     });

@@ -48,7 +48,7 @@ export class GatewayListener {
 
   /** Serves new connections by this plan. Open connections are drained when the plan's revision has changed. */
   update(plan: ListenerPlan): void {
-    if (plan.revision !== this.#plan.revision) this.#retireConnections();
+    if (plan.revision !== this.#plan.revision) retireConnections(this.#connections, this.#deps.clock, this.#deps.drainTimeoutMs);
     this.#plan = plan;
   }
 
@@ -65,7 +65,7 @@ export class GatewayListener {
     // Node never calls back from `listen` when the server is closed in the meantime, so a pending `listen` has to finish first.
     if (this.#opening !== undefined) await this.#opening;
     this.#deps.logger.info('listener stopped', { listener: this.#plan.name });
-    this.#retireConnections();
+    retireConnections(this.#connections, this.#deps.clock, this.#deps.drainTimeoutMs);
     this.#server.close();
     await allClosed(this.#connections.keys());
   }
@@ -80,16 +80,6 @@ export class GatewayListener {
 
   closeConnections(): void {
     for (const socket of this.#connections.keys()) socket.destroy();
-  }
-
-  /** Drains the open connections, and destroys any that are still open after the drain timeout. */
-  #retireConnections(): void {
-    const { clock, drainTimeoutMs } = this.#deps;
-    this.drainConnections();
-    for (const socket of this.#connections.keys()) {
-      const timer = clock.setTimer(drainTimeoutMs, () => socket.destroy());
-      socket.once('close', () => timer.cancel());
-    }
   }
 
   async #listen(): Promise<void> {
@@ -122,5 +112,14 @@ export class GatewayListener {
     stats.opened(counters);
     socket.once('close', () => stats.closed(counters));
     this.#connections.set(socket, this.#plan.accept(socket));
+  }
+}
+
+/** Drains connections, and destroys any that are still open after the timeout. */
+export function retireConnections(connections: ReadonlyMap<Socket, Drainable | undefined>, clock: Clock, timeoutMs: number): void {
+  for (const [socket, connection] of connections) {
+    const timer = clock.setTimer(timeoutMs, () => socket.destroy());
+    socket.once('close', () => timer.cancel());
+    connection?.drain();
   }
 }

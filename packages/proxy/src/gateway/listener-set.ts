@@ -3,7 +3,6 @@ import type { Logger } from '@lictor/protocol';
 import { maxInboundConnections } from '../config/from-registration.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
-import { DEFAULT_DRAIN_TIMEOUT_MS, type ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import type { Shed } from '../sockets/shed.ts';
 import type { ListenerPlan } from './gateway.ts';
@@ -18,11 +17,11 @@ export class ListenerSet {
   #isStopped = false;
 
   /** @param suspension Returns the reason while all new connections must be refused, and otherwise undefined */
-  constructor(context: ServiceContext, options: ProxyOptions, logger: Logger, suspension?: () => string | undefined) {
+  constructor(context: ServiceContext, logger: Logger, suspension?: () => string | undefined) {
     const { clock } = context.deps;
     this.#deps = {
       clock,
-      drainTimeoutMs: options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS,
+      drainTimeoutMs: context.drainTimeoutMs,
       logger,
       rateLimitedLog: new RateLimitedLog(logger, clock),
       sockets: context.sockets,

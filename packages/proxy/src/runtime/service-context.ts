@@ -13,7 +13,7 @@ import { IntentionAuthorizer } from '../authz/intention-authorizer.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { GatewayReport } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
-import type { HostedProxyDeps, ProxyDeps, ProxyOptions } from '../options.ts';
+import { DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from '../options.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { CallerLanes } from '../upstream/caller-lanes.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
@@ -24,6 +24,8 @@ export interface ServiceContext {
   readonly deps: ProxyDeps;
   readonly sockets: ListeningSockets;
   readonly counters: Counters;
+  /** How long the connections of a listener that has gone or changed may last. */
+  readonly drainTimeoutMs: number;
   /** @throws Error when this system or this Node cannot tell where a redirected connection was meant to go */
   readonly loadOriginalDestination: () => ReadOriginalDestination;
   readonly mesh: MeshRuntime;
@@ -77,6 +79,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     deps,
     sockets: deps.sockets ?? OWN_SOCKETS,
     counters,
+    drainTimeoutMs: options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS,
     loadOriginalDestination: deps.loadOriginalDestination ?? loadOriginalDestination,
     telemetry,
     meter,

@@ -5,11 +5,10 @@ import type { IssuedCert } from '@lictor/protocol';
 import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable } from '../gateway.ts';
+import { retireConnections } from '../gateway-listener.ts';
 import { SniRouter, type SniTarget } from '../sni/sni-router.ts';
 import { EdgePort, revisionOf } from './edge-port.ts';
 
-/** The connections of a server name that is gone, or has another service or other TLS settings, may last for this long. */
-const DRAIN_MS = 30_000;
 const CLOSED: SniTarget = { accept: (socket) => void socket.destroy() };
 
 interface NamedPort extends SniTarget {
@@ -45,7 +44,8 @@ export class SniPort {
       }
     }
     this.#router.targets = targets;
-    for (const [key, named] of former) if (!this.#ports.has(key)) this.#drain(named);
+    const { deps, drainTimeoutMs } = this.#context;
+    for (const [key, { open }] of former) if (!this.#ports.has(key)) retireConnections(open, deps.clock, drainTimeoutMs);
   }
 
   /** Reads the certificate files again, and returns whether any of them has changed. */
@@ -55,14 +55,6 @@ export class SniPort {
 
   accept(socket: Socket): Drainable {
     return this.#router.accept(socket);
-  }
-
-  #drain({ open }: NamedPort): void {
-    for (const [socket, served] of open) {
-      const timer = this.#context.deps.clock.setTimer(DRAIN_MS, () => socket.destroy());
-      socket.once('close', () => timer.cancel());
-      served?.drain();
-    }
   }
 }
 
