@@ -49,6 +49,13 @@ describe('a route whose parent is a Service', () => {
     ]);
   });
 
+  it('keeps its other rules when a backend has no pods in the mesh', () => {
+    const own = world().route('shop/r', [to('a', prefix('/a')), to('b', prefix('/b'))], parent());
+    own.holders.delete('b');
+    expect(['/a', '/b'].map((path) => call(own, path).Service)).toEqual(['a', 'lictor_unresolved_backend']);
+    expect(own.problemsOf('HTTPRoute', 'shop/r')).toEqual([expect.stringMatching(/^ResolvedRefs BackendNotFound .*b.shop has no pods/)]);
+  });
+
   it('redirects to a whole path', () => {
     const requestRedirect = { hostname: 'example.org', path: { type: 'ReplaceFullPath', replaceFullPath: '/new' } };
     const own = world().route('shop/r', [{ matches: [prefix('/old')], filters: [{ type: 'RequestRedirect', requestRedirect }] }], parent());

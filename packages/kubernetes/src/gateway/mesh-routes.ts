@@ -3,7 +3,7 @@ import type { Steps } from '@lictor/base';
 import { inOrderOfRank, isHttpLike, rankedRulesOf } from '@lictor/mesh/internal';
 import type { EdgeFilters, EdgeRule } from '@lictor/protocol/internal';
 import type { Service } from '../api/resources.ts';
-import { type MeshPort, meshPortsOf } from './backends.ts';
+import { type MeshPort, meshPortsOf, UNRESOLVED } from './backends.ts';
 import { Problem, unsupported } from './conditions.ts';
 import { entryHead, NO_BACKEND, type WantedEntry } from './entries.ts';
 import { rankAmong } from './http-matches.ts';
@@ -27,6 +27,8 @@ export interface ServiceAttachment extends ServiceParent {
   /** The ports that take the route. There are none exactly when there is a refusal. */
   readonly ports: readonly MeshPort[];
   readonly refusal: Problem | undefined;
+  /** The backends that a Gateway could call, and a sidecar cannot. */
+  readonly unresolved?: readonly Problem[];
 }
 
 const HTTP_PORT = 80;
@@ -61,16 +63,24 @@ export function attachToService(
   const named = allPorts.filter(({ name, port }) => (reference.sectionName ?? name) === name && (reference.port ?? port) === port);
   if (named.length === 0)
     return refuse(new Problem('NoMatchingParent', field, 'the Service has no TCP port with this sectionName and port'));
-  const backends = rules.flatMap(({ action }) => action.Services).filter(({ Name }) => Name !== NO_BACKEND.Name);
+  const resolved = rules.flatMap(({ action }) => action.Services).filter(({ Name }) => Name !== NO_BACKEND.Name);
+  const { backends = [], outside = [] } = Object.groupBy(resolved, ({ Address }) => (Address === '' ? 'backends' : 'outside'));
+  const unresolved = outside.map(({ Name }) => new Problem('BackendNotFound', field, `the Service ${Name} has no pods in the mesh`));
   const fits = (protocol: string): boolean => isHttpLike(protocol) && backends.every(({ Name }) => mesh.protocolOf(Name) === protocol);
   const ports = named.filter(({ meshName }) => fits(mesh.protocolOf(meshName)));
-  if (ports.length > 0) return { ...parent, rules, ports, refusal: undefined };
+  if (ports.length > 0) return { ...parent, rules: rules.map(withinMesh), ports, refusal: undefined, unresolved };
   return refuse(unsupported(field, 'the Service and all backends need the same protocol, of http, http2 and grpc: set appProtocol'));
+}
+
+/** A backend that has lost its pods fails its own share, and the other rules go on. */
+function withinMesh({ action, ...rule }: RankedRule): RankedRule {
+  const Services = action.Services.map((backend) => (backend.Address === '' ? backend : { ...backend, ...UNRESOLVED }));
+  return { ...rule, action: { ...action, Services } };
 }
 
 function findGatewayFeature({ action: { Filters, Services } }: RankedRule): string | undefined {
   if (Filters.CORS !== undefined || Filters.Mirrors.length > 0) return 'the filters CORS and RequestMirror';
-  if (Services.some(({ Address, BackendTLS }) => Address !== '' || BackendTLS)) return 'backends outside the mesh, and BackendTLSPolicy';
+  if (Services.some(({ BackendTLS }) => BackendTLS)) return 'BackendTLSPolicy';
   const hasOwn = Services.some(({ Filters: own }) => own.URLRewrite ?? own.RetryFilter ?? own.TimeoutFilter);
   return hasOwn ? 'filters of a backend other than those for headers' : undefined;
 }

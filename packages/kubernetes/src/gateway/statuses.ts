@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Service } from '../api/resources.ts';
 import type { ObjectProblem } from '../common/problems.ts';
-import type { Attachment } from './attachment.ts';
 import { checkPolicy, findTargetProblem, servicesOfPolicy } from './backend-tls.ts';
 import { CONTROLLER_NAME, isOwnClass, parametersOf } from './classes.ts';
 import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
@@ -9,6 +8,7 @@ import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilte
 import { MESH_FEATURES } from './features.ts';
 import { allListenersOf, type CheckedGateway, type CheckedListenerSet } from './gateways.ts';
 import { type CheckedListener, findForeignTarget } from './listeners.ts';
+import type { ServiceAttachment } from './mesh-routes.ts';
 import {
   type BackendTlsPolicy,
   type Conditions,
@@ -189,10 +189,10 @@ function listenerVerdictsOf(listener: CheckedListener, ofGateway: Problem | unde
   ];
 }
 
-function routeVerdictsOf(route: CheckedRoute, { refusal }: Pick<Attachment, 'refusal'>): Verdict[] {
+function routeVerdictsOf(route: CheckedRoute, { refusal, unresolved = [] }: Pick<ServiceAttachment, 'refusal' | 'unresolved'>): Verdict[] {
   const refusals = [refusal, ...(route.hasUsableRule ? [] : route.unsupported)];
   const accepted = verdictOf('Accepted', refusals, 'the route is attached');
-  const verdicts = [accepted, verdictOf('ResolvedRefs', route.unresolved, RESOLVED)];
+  const verdicts = [accepted, verdictOf('ResolvedRefs', [...route.unresolved, ...unresolved], RESOLVED)];
   if (accepted.status === 'False' || route.unsupported.length === 0) return verdicts;
   // The specification prescribes the first words.
   const message = `Dropped Rule: ${joinMessages(route.unsupported)}`;
