@@ -90,7 +90,7 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   xds: 'proto resources extensions observed-traffic bootstrap ads',
   traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
   proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose transparent threads node',
-  kubernetes: 'api common certificates webhook inject identity pods resources gateway sync install',
+  kubernetes: 'api common certificates webhook inject identity pods resources gateway sync install diagnose',
   ui: 'text api components views',
   cli: 'framework threads loader text completion snapshot migrate commands',
 };

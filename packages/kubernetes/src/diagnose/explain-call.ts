@@ -6,7 +6,7 @@ import { catalogNodeOf, DATAPLANE, GROUP, INJECT_STATUS } from '../common/names.
 import { describeCommandOf } from '../common/problems.ts';
 import { type LocalName, localNameOf } from '../identity/name-table.ts';
 import { DATAPLANE_CONTAINER } from '../inject/dataplane-container.ts';
-import { workloadOf } from '../pods/mesh-services.ts';
+import { workloadNameOf } from '../pods/mesh-services.ts';
 import { isFinished, isPodReady, SERVICE_LABEL, trimDeployment } from '../pods/objects.ts';
 
 export interface Call {
@@ -63,7 +63,7 @@ export async function* explainCall(call: Call, deps: Deps): AsyncGenerator<CallS
 async function* findCaller(wanted: LocalName, { kube }: Deps): Search<Pod> {
   const { namespace, name } = wanted;
   const { items } = await kube.list(PODS, { namespace });
-  const pods = items.filter((pod) => !isFinished(pod) && (pod.metadata.name === name || workloadOf(pod) === name));
+  const pods = items.filter((pod) => !isFinished(pod) && (pod.metadata.name === name || workloadNameOf(pod) === name));
   if (pods.length > 0) return pods.find(isPodReady) ?? pods[0];
   const deployment = await kube.get(DEPLOYMENTS, wanted);
   const refusal = deployment && trimDeployment(deployment).status?.conditions?.[0]?.message;

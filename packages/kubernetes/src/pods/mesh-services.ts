@@ -169,11 +169,11 @@ function meshService(name: string, port: number, front: Front | undefined, isExt
 
 /** Returns the name of the pod's own account, or else of its workload. Such names may have dots, which an identity may not. */
 function fallbackName(pod: Pod): string {
-  return (accountOf(pod) === 'default' ? workloadOf(pod) : accountOf(pod)).replaceAll('.', '-');
+  return (accountOf(pod) === 'default' ? workloadNameOf(pod) : accountOf(pod)).replaceAll('.', '-');
 }
 
 /** A Deployment adds a hash to the names of its ReplicaSets, and a CronJob adds the minute since 1970 to those of its Jobs. */
-export function workloadOf({ metadata }: Pod): string {
+export function workloadNameOf({ metadata }: Pod): string {
   const { kind, name } = metadata.ownerReferences?.[0] ?? { kind: 'Pod', name: metadata.name };
   const hash = `-${metadata.labels?.['pod-template-hash']}`;
   if (kind === 'ReplicaSet' && name.endsWith(hash)) return name.slice(0, -hash.length);
