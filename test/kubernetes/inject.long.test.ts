@@ -130,7 +130,8 @@ describe.runIf(hasKubernetes())('injection', () => {
       containers: [{ env: [{ value: '127.0.0.1' }, { value: '1234' }], readinessProbe: { httpGet: { path: '/probes/app-readiness' } } }],
     });
     const copy = await createPod(namespace, { metadata: { labels: metadata.labels ?? {}, annotations: metadata.annotations ?? {} }, spec });
-    expect(copy.spec).toEqual(spec);
+    // The sidecar carries the name of its own pod.
+    expect(JSON.parse(JSON.stringify(copy.spec).replace(copy.metadata.name, metadata.name))).toEqual(spec);
   });
 
   it("lets kubectl print a refusal or a warning with the field's name", async () => {

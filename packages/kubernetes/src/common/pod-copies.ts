@@ -20,12 +20,16 @@ const carriedSchema = object({
 });
 
 /** Returns the sidecar with the metadata that a copy of its pod would need. */
-export function withCarriedMetadata(
-  sidecar: Container,
-  { name, labels, annotations = {}, ownerReferences }: PodDraft['metadata'],
-): Container {
-  const own = Object.fromEntries(Object.entries(annotations).filter(([key]) => key.startsWith(`${GROUP}/`)));
-  const carried = { name, labels, annotations: own, ownerReferences: ownerReferences?.filter(({ controller }) => controller) };
+export function withCarriedMetadata(sidecar: Container, { name, labels, annotations, ownerReferences }: PodDraft['metadata']): Container {
+  // The API server sorts the keys, and a second call of the webhook must change nothing.
+  const sorted = (pairs: Readonly<Record<string, string>> = {}) => Object.entries(pairs).sort(([a], [b]) => (a < b ? -1 : 1));
+  const own = Object.fromEntries(sorted(annotations).filter(([key]) => key.startsWith(`${GROUP}/`)));
+  const carried = {
+    name,
+    labels: Object.fromEntries(sorted(labels)),
+    annotations: own,
+    ownerReferences: ownerReferences?.filter(({ controller }) => controller),
+  };
   const value = own[`${GROUP}/${COPY_OF}`] ?? JSON.stringify(carried);
   return { ...sidecar, env: [...(sidecar.env ?? []).filter((each) => each.name !== VARIABLE), { name: VARIABLE, value }] };
 }
