@@ -135,7 +135,7 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     await expect.poll(() => answersOf('stranger', both), SLOWLY).toEqual(['failed', 'api-meshed 8080']);
     expect(await answersOf('api-staging', both, 'staging')).toEqual(['failed', 'failed']);
 
-    await sh(`kubectl -n staging delete pod api-staging --now --wait=false; kubectl -n meshed debug api-meshed --copy-to=copy --set-image=app=busybox:1.37
+    await sh(`kubectl -n staging delete pod api-staging --now --wait=false; kubectl -n meshed debug api-meshed --copy-to=copy --image=busybox:1.37 -- sleep infinity
       kubectl -n meshed wait --for=condition=Ready pod/copy ${WAIT}`);
     await inPod('copy', 'echo copy >/tmp/8080/index.html');
     await expect
