@@ -31,12 +31,22 @@ export async function openAdminProxy(flags: FlagValues<typeof adminProxyFlags>, 
     const { body } = await askAdmin(address, '/config_dump');
     if (isConfigDump(body)) return envoyProxy(address, body);
     const status = await readProxyStatus(address, flags['proxy-id']);
-    if ('Proxies' in status)
-      throw new Error(`this is a node proxy, so -proxy-id must be one of: ${status.Proxies.map(({ ID }) => ID).join(', ')}`);
-    return builtInProxy(status, flags['proxy-id']);
+    if (!('Proxies' in status)) return builtInProxy(status, flags['proxy-id']);
+    const ids = status.Proxies.map(({ ID }) => ID);
+    // Of the proxies of a pod, only one makes calls.
+    for (const id of isInSidecar(env) ? ids : []) {
+      const own = await readProxyStatus(address, id);
+      if (!('Proxies' in own) && (ids.length === 1 || own.Transparent || own.Upstreams.length > 0)) return builtInProxy(own, id);
+    }
+    throw new Error(`this is a node proxy, so -proxy-id must be one of: ${ids.join(', ')}`);
   } catch (error) {
     // For a name with several addresses, Node reports the failure of each.
     const cause: unknown = error instanceof AggregateError ? error.errors.at(-1) : error;
     throw new CommandFailure(`${context}: the admin endpoint at ${address}: ${describeError(cause)}`);
   }
+}
+
+/** Whether the command runs in the container of a pod's dataplane. */
+export function isInSidecar(env: Io['env']): boolean {
+  return Boolean(env.KUBERNETES_SERVICE_HOST && env.POD_UID);
 }

@@ -4,7 +4,7 @@ import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';
 import { print } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
-import { adminProxyFlags, openAdminProxy } from './admin-proxy.ts';
+import { adminProxyFlags, isInSidecar, openAdminProxy } from './admin-proxy.ts';
 import { askAgentAbout } from './ask-agent.ts';
 import { good, printFinding, withPodRemedies } from './examination.ts';
 
@@ -42,7 +42,7 @@ Usage: {program} troubleshoot proxy [options]
     const summary = ofUpstream.every(({ isGood }) => isGood) ? [good('Upstream resources are valid')] : [];
     const findings = [...ofProxy, ...ofUpstream, ...summary, ...ofAgent];
     print(io, '==> Validation');
-    for (const finding of findings) printFinding(io.env.KUBERNETES_SERVICE_HOST && io.env.POD_UID ? withPodRemedies(finding) : finding, io);
+    for (const finding of findings) printFinding(isInSidecar(io.env) ? withPodRemedies(finding) : finding, io);
     if (findings.some(({ isGood }) => !isGood)) return EXIT.ok;
     print(io, '  If you are still experiencing issues, you can:');
     if (whyNoIntentions !== undefined) print(io, `  -> Check the intentions, which were not examined: ${printable(whyNoIntentions)}`);
