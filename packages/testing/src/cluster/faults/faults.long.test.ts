@@ -156,7 +156,8 @@ describe('a fault of the disk', () => {
     const [one] = others(cluster, old);
     await old.client.kv.put('k', 'before');
     cluster.faults.failDisk(old, fault);
-    void old.client.kv.put('k', 'lost').catch(() => undefined);
+    // When another write meets the fault first, this one is passed on to the next leader at any time, so it has a key of its own.
+    void old.client.kv.put('other', 'lost').catch(() => undefined);
     await poll(async () => [undefined, old.name].includes(await leaderSeenBy(one))).toBe(false);
     await poll(() => one.client.kv.put('k', 'after').catch(() => false)).toBe(true);
     await poll(() => value(old, 'k')).toBe('after');
