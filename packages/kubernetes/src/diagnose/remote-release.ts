@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
-import { KubeConfig, PortForward } from '@kubernetes/client-node';
+import { KubeConfig } from '@kubernetes/client-node';
+import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import { isObject } from '@lictor/base';
 import { decode, Secret } from '@lictor/protocol';
 import { KubeClient, type KubeClientDeps } from '../api/client.ts';
@@ -12,6 +13,8 @@ import { CONFIG_MAPS, keyOf, PODS, SECRETS } from '../api/resources.ts';
 import { namesOf, SERVER_PORTS } from '../common/names.ts';
 import { type Settings, settingsSchema } from '../common/settings.ts';
 import { isPodReady } from '../pods/objects.ts';
+
+const DATA_CHANNEL = 0;
 
 export interface RemoteOptions {
   /** Empty means the files of `KUBECONFIG`, or else `~/.kube/config`. */
@@ -51,14 +54,7 @@ export async function openRemoteRelease(options: RemoteOptions, deps: KubeClient
   await findServer(kube, settings);
 
   const sockets = new Set<Socket>();
-  const forward = async (socket: Socket): Promise<void> => {
-    const server = await findServer(kube, settings);
-    const stream = await new PortForward(config).portForward(namespace, server, [SERVER_PORTS.http], socket, null, socket);
-    if (typeof stream === 'function') return;
-    if (socket.destroyed) return stream.terminate();
-    stream.once('close', () => socket.end());
-    socket.once('close', () => stream.terminate());
-  };
+  const forward = async (socket: Socket): Promise<void> => forwardToServer(socket, namespace, await findServer(kube, settings), config);
   const listener = createServer((socket) => {
     sockets.add(socket.on('error', () => undefined).once('close', () => sockets.delete(socket)));
     forward(socket).catch((error: unknown) => {
@@ -87,6 +83,23 @@ export async function openRemoteRelease(options: RemoteOptions, deps: KubeClient
     },
     [Symbol.dispose]: () => opened.dispose(),
   };
+}
+
+/** The official client's own `PortForward` would add 1.4 MiB of generated calls to the bundle. */
+async function forwardToServer(socket: Socket, namespace: string, pod: string, config: KubeConfig): Promise<void> {
+  const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${SERVER_PORTS.http}`;
+  // The channel for data begins with the number of its port.
+  let skippedBytes = 2;
+  const stream = await new WebSocketHandler(config).connect(path, null, (channel, bytes) => {
+    if (channel !== DATA_CHANNEL) return true;
+    socket.write(bytes.subarray(skippedBytes));
+    skippedBytes = 0;
+    return true;
+  });
+  if (socket.destroyed) return stream.terminate();
+  WebSocketHandler.handleStandardInput(stream, socket, DATA_CHANNEL);
+  stream.once('close', () => socket.end());
+  socket.once('close', () => stream.terminate());
 }
 
 /** Of several files the first wins, as in kubectl. */
