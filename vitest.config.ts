@@ -37,12 +37,17 @@ const FIRST = [
 
 /** A test with one of these calls changes its process, and so do the simulator's tests, which replace the turns of the event loop. */
 const CHANGES_PROCESS = /\bvi\.(?:mock|doMock|resetModules|useFakeTimers|stubGlobal|stubEnv)\b|\bprocess\.chdir\b|\bprocess\.env\S* = /;
+/** This call walks the whole heap, which takes up to 20 s after hundreds of other files. */
+const WALKS_HEAP = /\bqueryObjects\(/;
 
 /** The quick tests of packages that can run one after the other in one process. Loading the sources anew would take longer than most of them. */
 const SHARING = globSync('packages/*/src/**/*.test.ts', { cwd: import.meta.dirname })
   .map((path) => path.replaceAll('\\', '/'))
   .filter((path) => !/\.long\.test\.ts$|^packages\/sim\//.test(path))
-  .filter((path) => !CHANGES_PROCESS.test(readFileSync(join(import.meta.dirname, path), 'utf8')));
+  .filter((path) => {
+    const source = readFileSync(join(import.meta.dirname, path), 'utf8');
+    return !CHANGES_PROCESS.test(source) && !WALKS_HEAP.test(source);
+  });
 const NEVER = ['**/node_modules/**', '**/dist/**'];
 
 const FAST_CHECK = join(import.meta.dirname, 'test/fuzz/support/fast-check.ts');
