@@ -132,6 +132,8 @@ describe.runIf(hasKubernetes())('injection', () => {
     const copy = await createPod(namespace, { metadata: { labels: metadata.labels ?? {}, annotations: metadata.annotations ?? {} }, spec });
     // The sidecar carries the name of its own pod.
     expect(JSON.parse(JSON.stringify(copy.spec).replace(copy.metadata.name, metadata.name))).toEqual(spec);
+    const withoutMetadata = await createPod(namespace, { metadata: {}, spec });
+    expect(withoutMetadata.metadata).toMatchObject({ labels: metadata.labels, annotations: metadata.annotations });
   });
 
   it("lets kubectl print a refusal or a warning with the field's name", async () => {

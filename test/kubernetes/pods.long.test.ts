@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { NODES, type Pod, PODS, SECRETS, SERVICE_ACCOUNTS, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
+import { DEPLOYMENTS, NODES, type Pod, PODS, SECRETS, SERVICE_ACCOUNTS, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
 import { GROUP, TOKEN_AUDIENCE } from '../../packages/kubernetes/src/common/names.ts';
 import { ROUND_MS } from '../../packages/kubernetes/src/common/rounds.ts';
 import { GRACE_MS } from '../../packages/kubernetes/src/identity/mesh-name.ts';
@@ -205,6 +205,19 @@ describe.runIf(hasKubernetes())('pods in the catalog', () => {
     await soon(() => health(suffixed)).toEqual([`ledger-${suffixed} critical`]);
     for (const { metadata } of [caller, pod]) await rig.kube.delete(PODS, metadata);
     await soon(() => health(suffixed)).toEqual([]);
+  });
+
+  it('tells the doctor of a Deployment whose pods the webhook refuses, until it has pods', async () => {
+    await lead();
+    const [metadata, labels] = [{ namespace: await addNamespace(), name: 'typo' }, { app: 'typo' }];
+    const template = { metadata: { labels }, spec: { containers: [{ name: 'app', image: 'app' }] } };
+    await rig.kube.create(DEPLOYMENTS, { metadata, spec: { selector: { matchLabels: labels }, template } });
+    const refusal = { type: 'ReplicaFailure', status: 'True', message: `admission webhook "inject-by-pod.${GROUP}" denied the request` };
+    const recorded = async () => (await servers.kv.list('lictor/')).value.map(({ Value }) => Buffer.from(Value).toString()).join();
+    await rig.kube.patch(DEPLOYMENTS, metadata, { status: { conditions: [refusal] } }, 'status');
+    await inARound(recorded).toContain('describe deployment typo');
+    await rig.kube.patch(DEPLOYMENTS, metadata, { status: { conditions: null } }, 'status');
+    await inARound(recorded).not.toContain('typo');
   });
 
   it('lets namespaces share a name when the values say so', async () => {

@@ -15,12 +15,17 @@ const intentions = (name: string, destination: string, metadata = {}): Resource 
   resource('ServiceIntentions', name, { destination: { name: destination }, sources: [{ name: 'web', action: 'allow' }] }, metadata);
 const peer = (secret: object = {}): Spec => ({ peer: { secret: { name: 't', key: 'data', backend: 'kubernetes', ...secret } } });
 
-async function problemsOf(object: Resource, existing: Resource[] = [], oldObject: Resource | null = null): Promise<readonly string[]> {
+async function problemsOf(
+  object: Resource,
+  existing: Resource[] = [],
+  oldObject: Resource | null = null,
+  sameName = 'refuse',
+): Promise<readonly string[]> {
   const list = (async (type, { fieldSelector } = {}) => {
     const isSelected = ({ metadata }: Resource): boolean => [undefined, `metadata.name=${metadata.name}`].includes(fieldSelector);
     return { items: existing.filter((other) => other.kind === type.kind && isSelected(other)), resourceVersion: '' };
   }) as KubeApi['list'];
-  const admission = await createResourceAdmission({ kube: { list }, settings: settingsWith() })({
+  const admission = await createResourceAdmission({ kube: { list }, settings: settingsWith({ connectInject: { sameName } }) })({
     kind: { group: 'consul.hashicorp.com', version: 'v1alpha1', kind: object.kind ?? '' },
     operation: oldObject === null ? 'CREATE' : 'UPDATE',
     namespace: object.metadata.namespace ?? '',
@@ -34,11 +39,22 @@ describe('the admission of resources', () => {
   it('refuses a second resource for an entry, in any namespace', async () => {
     const other = resource('ServiceDefaults', 'web', {}, { namespace: 'b' });
     expect(await problemsOf(resource('ServiceDefaults', 'web'), [other])).toEqual([
-      'metadata.name: the ServiceDefaults b/web already has this name, which counts in all namespaces',
+      'metadata.name: the ServiceDefaults b/web already has this name in the mesh',
     ]);
     expect(await problemsOf(intentions('x', 'db'), [intentions('y', 'DB')])).toEqual([
       expect.stringContaining('spec.destination.name: the ServiceIntentions a/y'),
     ]);
+  });
+
+  it('tells the services of namespaces apart in the mode suffix', async () => {
+    const check = (namespace: string, rivalNamespace: string) => {
+      const sources = [{}, { namespace }].map((source) => ({ name: 'web', action: 'allow', ...source }));
+      const own = resource('ServiceIntentions', 'x', { destination: { name: 'db' }, sources });
+      return problemsOf(own, [intentions('y', 'db', { namespace: rivalNamespace })], null, 'suffix');
+    };
+    expect(await check('default', 'b')).toEqual([]);
+    expect(await check('b', 'a')).toEqual([expect.stringContaining('the ServiceIntentions a/y')]);
+    expect(await check('a', 'b')).toEqual([expect.stringContaining('more than once')]);
   });
 
   it('admits a resource beside itself, beside other entries, and beside one that is being deleted', async () => {

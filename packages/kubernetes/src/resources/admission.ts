@@ -41,8 +41,9 @@ async function findProblems(
   const isThisKind = (candidate: { readonly kind: string }): boolean => candidate.kind === kind;
   const entryKind = ENTRY_KINDS.find(isThisKind);
   if (entryKind !== undefined) {
-    // Only the leader knows which namespace has which name, and the validity of a spec does not depend on that.
+    // Only the leader knows which namespace has which name, so the spec is checked as if its own had them all.
     const names = new NameTable(deps.settings);
+    for (const name of resolveServiceNames(entryKind, resource, names).mentioned) names.hold(resource.metadata.namespace ?? '', name);
     const resolved = resolveServiceNames(entryKind, resource, names);
     const { problems } = readEntry(entryKind, resolved.resource, resolved.problems);
     return problems ?? (before === undefined ? findEntryRivals(entryKind, resource, names, deps) : findMove(entryKind, resource, before));

@@ -51,7 +51,7 @@ export class Claims {
 }
 
 export function describeRival(kind: string, { metadata }: Resource): string {
-  return `the ${kind} ${keyOf(metadata)} already has this name, which counts in all namespaces`;
+  return `the ${kind} ${keyOf(metadata)} already has this name in the mesh`;
 }
 
 function rankOf({ kind, resource: { metadata } }: Claimant): string {
