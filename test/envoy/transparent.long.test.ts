@@ -6,6 +6,7 @@ const REFUSED = { refused: expect.any(String) };
 /** A valid host whose server name would not fit into TLS. */
 const TOO_LONG = `${'label.'.repeat(40)}test`;
 const EXTRA_SIDECAR_PORT = 20_001;
+const TRANSPARENT = { Kind: 'proxy-defaults', Name: 'global', Mode: 'transparent', Expose: { Checks: true } };
 const intention = (Name: string, Action: string, source = 'web'): object => ({
   Kind: 'service-intentions',
   Name,
@@ -45,8 +46,7 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
   beforeAll(async () => {
     network = new PodNetwork(['shop.test', 'bank.test', 'other.test', TOO_LONG]);
     await network.start('bank.test');
-    const transparent = { Kind: 'proxy-defaults', Name: 'global', Mode: 'transparent', Expose: { Checks: true } };
-    await network.write(transparent, defaults('api', { Protocol: 'http' }), intention('*', 'deny', '*'), intention('api', 'allow'));
+    await network.write(TRANSPARENT, defaults('api', { Protocol: 'http' }), intention('*', 'deny', '*'), intention('api', 'allow'));
     await Promise.all([80, 443, 5432].map((port) => network.hub.app('outside', port)));
     [web, api, db] = await Promise.all([
       addService('web'),
@@ -100,6 +100,16 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     await network.write(defaults('api', { Protocol: 'http', TransparentProxy: { DialedDirectly: true } }));
     await expect.poll(() => web.call(`${api.address}:8080`)).toMatchObject(BY_MESH);
   });
+
+  if (!isEnvoy)
+    it("answer a denied call to an instance's own address, in every thread", async () => {
+      await network.write({ ...TRANSPARENT, Config: { refuse_denied_calls: true } }, intention('api', 'deny'));
+      const status = () => web.run('setpriv', '--reuid=65534', 'curl', '-sm5', '-o/dev/null', '-w%{http_code}', `${api.address}:8080`);
+      await expect.poll(clusters).not.toContain('api.default');
+      await expect.poll(() => Promise.all(Array.from({ length: 8 }, status))).toEqual(Array(8).fill('403'));
+      await network.write(TRANSPARENT, intention('api', 'allow'));
+      await expect.poll(() => web.call(`${api.address}:8080`)).toMatchObject(BY_MESH);
+    });
 
   it('tell the services of one pod apart by the port, at its virtual address and at its own', async () => {
     await network.api('/v1/agent/service/register', {

@@ -125,6 +125,22 @@ export const meshTrials: Trials<'/v1/config' | '/v1/connect/' | '/v1/discovery-c
     },
     shows: 'newcomer',
   },
+  'GET /v1/connect/instance': {
+    needs: ['node:read pod', 'service:read ring-proxy', 'service:read ring'],
+    given: put('/v1/catalog/register', {
+      Node: 'pod',
+      Address: '127.0.0.1',
+      Service: {
+        Kind: 'connect-proxy',
+        Service: 'ring-proxy',
+        Address: '127.0.0.9',
+        Port: 1,
+        Proxy: { DestinationServiceName: 'ring', LocalServicePort: 80, TransparentProxy: { DialedDirectly: true } },
+      },
+    }),
+    rest: '?address=127.0.0.9:80',
+    shows: '"ring"',
+  },
   'GET /v1/connect/intentions/exact': INTENTION_READ,
   'PUT /v1/connect/intentions/exact': { ...INTENTION_WRITE, body: { Action: 'deny' } },
   'DELETE /v1/connect/intentions/exact': INTENTION_WRITE,

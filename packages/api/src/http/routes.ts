@@ -6,6 +6,7 @@ import { catalogRoutes } from './v1/catalog.ts';
 import { configRoutes } from './v1/config.ts';
 import { connectCaRoutes } from './v1/connect/ca.ts';
 import { explainRoutes } from './v1/connect/explain.ts';
+import { instanceRoutes } from './v1/connect/instance.ts';
 import { intentionRoutes } from './v1/connect/intentions.ts';
 import { suggestRoutes } from './v1/connect/suggest.ts';
 import { tapRoutes } from './v1/connect/tap.ts';
@@ -38,6 +39,7 @@ const listApiRoutes = () => [
   ...gatewayServicesRoutes,
   ...configRoutes,
   ...connectCaRoutes,
+  ...instanceRoutes,
   ...intentionRoutes,
   ...explainRoutes,
   ...suggestRoutes,

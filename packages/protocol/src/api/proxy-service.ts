@@ -14,7 +14,7 @@ export const proxyServiceRequests = {
   WatchProxies: object({ Node: string(), ProxyID: string(), Meta: record(string()) }),
   WatchSnapshots: object({ Node: string(), ProxyID: string() }),
   ExecuteQuery: object({ Node: string(), NameOrID: string(), Datacenter: string() }),
-  /** Finds the services that have an instance at this tagged address `direct`, and accept only mutual TLS. */
+  /** Finds the services that have an instance which is dialled directly at this address, and accept only mutual TLS. */
   LookUpInstance: object({ Address: string(), Port: integer() }),
   ReportTraffic: trafficReport,
 };

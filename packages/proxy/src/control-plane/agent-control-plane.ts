@@ -1,5 +1,6 @@
+import { joinHostPort } from '@lictor/base';
 import { type CheckServiceNode, decode, type Intention, type Weights } from '@lictor/protocol';
-import { connectProxyConfig, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
+import { connectProxyConfig, type ProxySnapshot, type ProxySnapshotRequest, type StrictService } from '@lictor/protocol/internal';
 import { type Answer, type ApiCheckServiceNode, ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import { apiPath } from '@lictor/sdk/internal';
 import type { ControlPlane, IntentionSet, ProxyRegistration, Read } from './control-plane.ts';
@@ -23,6 +24,10 @@ export function createAgentControlPlane(client: LictorClient): ControlPlane {
         return { value: value.map(completeInstance), meta };
       }),
     executeQuery: (nameOrId, datacenter, signal) => executeQuery(client, nameOrId, datacenter, signal),
+    lookUpInstance: async (host, port, signal) => {
+      const options = { ...STALE, signal, parameters: { address: joinHostPort(host, port) } };
+      return (await client.http.query<readonly StrictService[]>('/v1/connect/instance', options)).value;
+    },
     authorize: async (target, clientCertUri, clientCertSerial) => {
       const reply = await client.agent.authorize({ Target: target, ClientCertURI: clientCertUri, ClientCertSerial: clientCertSerial });
       return { authorized: reply.Authorized === true, reason: reply.Reason };

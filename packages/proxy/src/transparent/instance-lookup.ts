@@ -30,8 +30,8 @@ export class InstanceLookup {
   /** Returns undefined when the connection need not wait. An address outside the mesh is checked again in the background. Never rejects. */
   servicesAt(dialled: OriginalDestination): Promise<readonly StrictService[]> | undefined {
     const { snapshot, deps } = this.#context;
-    if (snapshot?.Denied?.RefusesInstances !== true || networkOf(dialled.host) !== networkOf(snapshot.Registration?.Address ?? ''))
-      return undefined;
+    const own = snapshot?.Registration?.Address || (snapshot?.Sidecar?.AgentAddress ?? '');
+    if (snapshot?.Denied?.RefusesInstances !== true || networkOf(dialled.host) !== networkOf(own)) return undefined;
     const key = joinHostPort(dialled.host, dialled.port);
     let answer = this.#answers.get(key);
     if (answer === undefined || deps.clock.monotonic() >= answer.expiresMs) {

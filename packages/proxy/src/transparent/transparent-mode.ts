@@ -91,7 +91,7 @@ export class TransparentMode {
     const { sockets, deps, loadOriginalDestination } = this.#context;
     try {
       const read = loadOriginalDestination();
-      // Only the main thread can ask the servers whose an address is.
+      // Only the main thread can ask the servers which service has an address.
       const needsMainThread = (socket: Socket): boolean =>
         this.#context.snapshot?.Denied?.RefusesInstances === true && this.#dispatcher?.waitsForLookup(read(socket)) === true;
       const shared = { needsMainThread, sockets, logger: deps.logger, log: this.#log, connections: this.#sockets };

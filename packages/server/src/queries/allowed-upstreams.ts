@@ -1,10 +1,13 @@
+import { isObject } from '@lictor/base';
 import type { Verdict } from '@lictor/mesh';
-import { destinationOf, isAudited, isHttpLike, matchIntentions, resolveServiceConfig } from '@lictor/mesh/internal';
+import { destinationOf, INTERCEPT_TAGS, isAudited, isHttpLike, matchIntentions, resolveServiceConfig } from '@lictor/mesh/internal';
 import { type Intention, WILDCARD } from '@lictor/protocol';
 import { type AllowedUpstream, foldName, type StrictService } from '@lictor/protocol/internal';
 import { formatVirtualIp } from '../fsm/catalog/virtual-ips.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { foldAddress } from '../state/tables/keys.ts';
 import { importedOffersTable } from '../state/tables/peerings.ts';
+import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
 import { KEY_SEPARATOR, type StateReader } from '../state/types.ts';
 import { auditScopeOf } from './audit-mode.ts';
@@ -45,6 +48,20 @@ export function findStrictServices(reader: StateReader, among?: readonly string[
     const { mutualTlsMode, proxyConfig } = resolveServiceConfig({ service: Name, upstreams: [], proxyDefaults, serviceDefaults });
     if (mutualTlsMode === 'permissive') return [];
     return { Name, IsHttp: isHttpLike(String(proxyConfig.protocol)), VirtualIP: formatVirtualIp(Offset), ManualVirtualIPs: ManualIps };
+  });
+}
+
+/** Returns the sidecars that an allowed caller would dial directly for this port of their own address. */
+export function findDirectInstances(reader: StateReader, address: string, port: number): readonly ServiceRow[] {
+  return [...reader.find(servicesTable, 'address', foldAddress(address))].filter(({ Kind, TaggedAddresses, Proxy }) => {
+    if (TaggedAddresses?.[INTERCEPT_TAGS.direct]?.Port === port) return true;
+    if (Kind !== 'connect-proxy' || Proxy.LocalServicePort !== port) return false;
+    const entries = [
+      readConfigEntry(reader, 'service-defaults', Proxy.DestinationServiceName),
+      readConfigEntry(reader, 'proxy-defaults', 'global'),
+    ];
+    const settings = [Proxy.TransparentProxy, ...entries.map((entry) => entry?.TransparentProxy)];
+    return settings.some((each) => isObject(each) && each.DialedDirectly === true);
   });
 }
 

@@ -1,4 +1,3 @@
-import { INTERCEPT_TAGS } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import { isIPv4 } from 'node:net';
 import type { ManualIpsReply } from '@lictor/protocol/internal';
@@ -9,7 +8,7 @@ import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { mayReadInstance, visible } from '../../queries/acl.ts';
-import { findStrictServices } from '../../queries/allowed-upstreams.ts';
+import { findDirectInstances, findStrictServices } from '../../queries/allowed-upstreams.ts';
 
 const MAX_MANUAL_IPS = 8;
 
@@ -17,13 +16,9 @@ const virtualIp: ReadEndpoint<'Catalog.VirtualIp'> = (reader, { service }) => vi
 
 const strictServices: ReadEndpoint<'Catalog.StrictServices'> = (reader, { at }, context) => {
   const { authorizer } = context;
-  const instances = at && [...reader.find(servicesTable, 'address', foldAddress(at.address))];
-  const among = instances
-    ?.filter(
-      ({ Node, Service, TaggedAddresses }) =>
-        TaggedAddresses?.[INTERCEPT_TAGS.direct]?.Port === at?.port && mayReadInstance(authorizer, Node, Service),
-    )
-    .map(({ Proxy }) => Proxy.DestinationServiceName);
+  const instances =
+    at && findDirectInstances(reader, at.address, at.port).filter(({ Node, Service }) => mayReadInstance(authorizer, Node, Service));
+  const among = instances?.map(({ Proxy }) => Proxy.DestinationServiceName);
   return visible(context, findStrictServices(reader, among), ({ Name }) => authorizer.allows('service', Name, 'read'));
 };
 
