@@ -133,7 +133,7 @@ describe.runIf(hasKubernetes())('injection', () => {
     // The sidecar carries the name of its own pod.
     expect(JSON.parse(JSON.stringify(copy.spec).replace(copy.metadata.name, metadata.name))).toEqual(spec);
     const withoutMetadata = await createPod(namespace, { metadata: {}, spec });
-    expect(withoutMetadata.metadata).toMatchObject({ labels: metadata.labels, annotations: metadata.annotations });
+    expect(withoutMetadata.metadata).toMatchObject({ labels: metadata.labels, annotations: draft.metadata.annotations });
   });
 
   it("lets kubectl print a refusal or a warning with the field's name", async () => {
