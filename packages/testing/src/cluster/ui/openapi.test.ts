@@ -75,6 +75,9 @@ describe('api/openapi.json', () => {
     await agent.addService({ name: 'api', port: (program.address() as AddressInfo).port });
     const web = await agent.addService({ name: 'web', port: 9, upstreams: ['api'] });
     await expect.poll(async () => (await fetch(`http://127.0.0.1:${web.upstreamPort('api')}/`)).status).toBe(200);
+    const Proxy = { DestinationServiceName: 'ring', LocalServicePort: 80, TransparentProxy: { DialedDirectly: true } };
+    const Service = { Kind: 'connect-proxy', Service: 'ring-proxy', Address: '127.0.0.9', Port: 1, Proxy };
+    await manage('PUT catalog/register', { Node: 'pod', Address: '127.0.0.9', Service });
     const learner = await createToken('key "a" { policy = "read" }');
     await manage(`PUT acl/learn/${learner.accessor}/start`);
     await ask(agent, learner.secret, 'GET kv/a');
@@ -84,6 +87,7 @@ describe('api/openapi.json', () => {
     const values: Readonly<Record<string, string>> = {
       accessor: learner.accessor,
       action: 'stop',
+      address: '127.0.0.9:80',
       resource: 'key',
       name: 'a',
       dc: 'dc1',

@@ -120,6 +120,12 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     ],
     answer: named('Decision'),
   },
+  lookUpInstance: {
+    route: 'GET /v1/connect/instance',
+    summary: 'Find the services that need mutual TLS at the address of an instance',
+    parameters: [required('address', 'The IP and port that a caller dials.'), dc],
+    answer: listOf(named('StrictService')),
+  },
   suggestIntentions: {
     route: 'GET /v1/connect/intentions/suggest',
     summary: 'Propose intentions for the calls that were observed',

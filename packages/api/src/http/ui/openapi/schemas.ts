@@ -1,7 +1,14 @@
 import type { Decision } from '@lictor/mesh';
 import type { ExplainedDecision } from '@lictor/mesh/internal';
 import type * as api from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES, type ConfigReplicationStatus, type TappedCall, type TapReport } from '@lictor/protocol/internal';
+import {
+  ACL_ACCESSES,
+  ACL_RESOURCES,
+  type ConfigReplicationStatus,
+  type StrictService,
+  type TappedCall,
+  type TapReport,
+} from '@lictor/protocol/internal';
 import { boolean, enumOf, integer, listOf, number, objectOf, orNull, text, time } from './json-schema.ts';
 
 const texts = listOf(text);
@@ -147,6 +154,7 @@ export const SCHEMAS = {
     },
     { ...hidden, Denied: pairsWithReasons },
   ),
+  StrictService: objectOf<StrictService>({ Name: text, IsHttp: boolean, VirtualIP: text, ManualVirtualIPs: texts }),
   DoctorReport: objectOf<api.DoctorReport>({
     Datacenter: text,
     Node: text,
