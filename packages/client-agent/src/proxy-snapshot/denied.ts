@@ -13,12 +13,12 @@ export function readDenied({ Proxy, allowed }: CompletedProxy, { read, token, co
   if (strict === undefined || intentions === undefined) return last?.Denied ?? { Services: [], Intentions: [] };
   const callable = new Set(allowed.filter(({ Peer }) => !Peer).map(({ Name }) => foldName(Name)));
   // A manual virtual IP may lead to a port without a sidecar, so a call to it in plain text may have worked.
-  const hasManualIps = isSet(Proxy.Config, 'refuse_denied_calls');
+  const refusesDeniedCalls = isSet(Proxy.Config, 'refuse_denied_calls');
   return {
     Services: strict
       .filter(({ Name }) => !callable.has(foldName(Name)))
-      .map((service) => (hasManualIps ? service : { ...service, ManualVirtualIPs: [] })),
+      .map((service) => (refusesDeniedCalls ? service : { ...service, ManualVirtualIPs: [] })),
     Intentions: intentions.filter(({ SourcePeer }) => !SourcePeer),
-    ...(hasManualIps && { RefusesInstances: true }),
+    ...(refusesDeniedCalls && { RefusesInstances: true }),
   };
 }

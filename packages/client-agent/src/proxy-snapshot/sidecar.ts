@@ -1,9 +1,12 @@
-import { meshSchema } from '@lictor/mesh/internal';
+import { memoised, meshSchema } from '@lictor/mesh/internal';
 import { type CheckServiceNode, decode, type DiscoveryChain, type ExposePath } from '@lictor/protocol';
-import { foldName, type ProxySnapshot, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
+import { foldName, type ProxySnapshot, type SidecarSnapshot, type StrictService, upstreamId } from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
 import { type Claimant, settleIntercepted } from './intercepted.ts';
 import type { SnapshotReads } from './reads.ts';
+
+/** The list has all services of the mesh, and seldom changes between two snapshots. */
+const foldedNamesOf = memoised((services: readonly StrictService[]) => new Set(services.map(({ Name }) => foldName(Name))));
 
 export function readSidecar(
   { Proxy, allowed }: CompletedProxy,
@@ -29,13 +32,12 @@ function readClaimants(
   mesh: ProxySnapshot['Mesh'],
   reads: SnapshotReads,
 ): readonly Claimant[] {
-  const listed = reads.read('Catalog.StrictServices', {}, { token: reads.token, datacenter: reads.config.datacenter }).value;
-  const mayLeaveMesh = listed !== undefined && !decode(meshSchema, mesh ?? {}).TransparentProxy.MeshDestinationsOnly;
-  const strict = new Set(listed?.map(({ Name }) => foldName(Name)));
+  const strict = reads.read('Catalog.StrictServices', {}, { token: reads.token, datacenter: reads.config.datacenter }).value;
+  const mayLeaveMesh = strict !== undefined && !decode(meshSchema, mesh ?? {}).TransparentProxy.MeshDestinationsOnly;
   return proxy.Upstreams.filter(hasVirtualIp).flatMap(({ DestinationName: Name, DestinationPeer: Peer }) => {
     const id = upstreamId({ Name, Datacenter: '', IsQuery: false, Peer });
     const chain = upstreams[id]?.Chain;
-    const allowsPlaintext = mayLeaveMesh && Peer === '' && !strict.has(foldName(Name));
+    const allowsPlaintext = mayLeaveMesh && Peer === '' && !foldedNamesOf(strict).has(foldName(Name));
     return chain === undefined ? [] : { id, chain, allowsPlaintext, instances: Peer === '' ? readInstances(chain, reads) : [] };
   });
 }
