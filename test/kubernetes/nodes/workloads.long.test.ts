@@ -191,7 +191,7 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     expect(await explain('meshed/stranger till:80')).toMatch(/! Intentions deny[^]*name: stranger, namespace: meshed[^]*exit 2$/);
     expect(await explain('plain/caller till.meshed')).toMatch(/! "till" accepts only mutual TLS[^]*exit 2$/);
     expect(await explain('meshed/caller empty')).toMatch(/! The Service meshed\/empty leads to no pod[^]*exit 2$/);
-    expect(await explain('meshed/nobody till')).toMatch(/! No pod runs for meshed\/nobody/);
+    expect(await explain('meshed/missing till')).toMatch(/! No pod runs for meshed\/missing/);
     const page = await sh(`coproc { exec ${FROM_LAPTOP} ui -no-browser -port 8555; }; ui=$!; read -r _ <&$COPROC
       curl -s 127.0.0.1:8555/ui/ || true; kill $ui; wait $ui`);
     expect(page).toContain('<title>');

@@ -53,6 +53,12 @@ export function namesOf({ release: { name, namespace }, global }: Settings) {
   };
 }
 
+/** Returns the Secret that has the management token, which may be the user's own, and the token's key in it. */
+export function bootstrapSecretOf(settings: Settings): { readonly name: string; readonly key: string } {
+  const { secretName, secretKey } = settings.global.acls.bootstrapToken;
+  return { name: secretName || namesOf(settings).bootstrapTokenSecret, key: secretKey || 'token' };
+}
+
 /** Returns the labels of every object that Lictor creates for a release. The uninstall finds the objects by them. */
 export function releaseLabels({ release }: Settings): Readonly<Record<string, string>> {
   return {

@@ -1,4 +1,3 @@
-import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -9,8 +8,9 @@ import { isObject } from '@lictor/base';
 import { decode, Secret } from '@lictor/protocol';
 import { KubeClient, type KubeClientDeps } from '../api/client.ts';
 import type { KubeApi } from '../api/kube-api.ts';
-import { CONFIG_MAPS, keyOf, PODS, SECRETS } from '../api/resources.ts';
-import { namesOf, SERVER_PORTS } from '../common/names.ts';
+import { CONFIG_MAPS, keyOf, PODS } from '../api/resources.ts';
+import { mustGetSecret, mustGetText } from '../certificates/secrets.ts';
+import { bootstrapSecretOf, SERVER_PORTS } from '../common/names.ts';
 import { type Settings, settingsSchema } from '../common/settings.ts';
 import { isPodReady } from '../pods/objects.ts';
 
@@ -68,19 +68,15 @@ export async function openRemoteRelease(options: RemoteOptions, deps: KubeClient
   opening.defer(() => void listener.close());
   opening.defer(() => sockets.forEach((socket) => socket.destroy()));
 
-  const { manageSystemACLs: hasAcls, bootstrapToken } = settings.global.acls;
-  const [name, key] = [bootstrapToken.secretName || namesOf(settings).bootstrapTokenSecret, bootstrapToken.secretKey || 'token'];
+  const hasAcls = settings.global.acls.manageSystemACLs;
+  const { name, key } = bootstrapSecretOf(settings);
   const opened = opening.move();
   return {
     kube,
     namespace: config.getContextObject(config.currentContext)?.namespace ?? 'default',
     url: `http://127.0.0.1:${(listener.address() as AddressInfo).port}`,
     tokenCommand: hasAcls ? `kubectl -n ${namespace} get secret ${name} -o go-template='{{index .data "${key}" | base64decode}}'` : '',
-    readToken: async () => {
-      const encoded = hasAcls ? (await kube.get(SECRETS, { namespace, name }))?.data?.[key] : '';
-      if (encoded === undefined) throw new Error(`there is no Secret ${namespace}/${name} with the key ${key}`);
-      return new Secret(Buffer.from(encoded, 'base64').toString().trim());
-    },
+    readToken: async () => new Secret(hasAcls ? mustGetText(await mustGetSecret(kube, { namespace, name }), key).trim() : ''),
     [Symbol.dispose]: () => opened.dispose(),
   };
 }

@@ -138,6 +138,6 @@ function resolveMeshService({ objects, names }: View, target: Target, field: str
   if (found.spec?.peer)
     return unsupported(field, `the MeshService ${target.name} has spec.peer: redirect its service by a ServiceResolver`);
   const { name = '' } = found.spec ?? {};
-  if (names.namespacesOf(name).has(target.namespace)) return names.meshNameOf(target.namespace, name);
-  return name || new Problem('BackendNotFound', field, `the MeshService ${target.name} has no spec.name`);
+  if (name === '') return new Problem('BackendNotFound', field, `the MeshService ${target.name} has no spec.name`);
+  return names.heldNameOf(target.namespace, name) ?? name;
 }

@@ -28,7 +28,7 @@ function call(own: World, path: string, host = 'web') {
 describe('a route whose parent is a Service', () => {
   it('joins the other routes of the Service in the order of the specification, and rejects the rest', () => {
     const own = world()
-      .route('shop/old', [to('a', prefix('/x')), to('nobody', prefix('/z'))], parent())
+      .route('shop/old', [to('a', prefix('/x')), to('missing', prefix('/z'))], parent())
       .route('shop/new', [to('b', prefix('/x')), to('b', prefix('/x/y'))], parent());
     expect(['/x', '/x/y/1', '/xy', '/z'].map((path) => call(own, path))).toEqual([
       { Service: 'a' },
@@ -41,7 +41,7 @@ describe('a route whose parent is a Service', () => {
   });
 
   it('splits by weight, and fails the share of a missing backend', () => {
-    const backendRefs = Object.entries({ a: 5, b: 2, nobody: 1, web: 0 }).map(([name, weight]) => ({ name, weight, port: 80 }));
+    const backendRefs = Object.entries({ a: 5, b: 2, missing: 1, web: 0 }).map(([name, weight]) => ({ name, weight, port: 80 }));
     expect(call(world().route('shop/r', [{ backendRefs }], parent()), '/').shares).toEqual([
       'a 62.5',
       'b 25',

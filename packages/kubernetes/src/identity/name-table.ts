@@ -46,6 +46,11 @@ export class NameTable {
     return isFree ? name : name + suffixOf(namespace);
   }
 
+  /** Like `meshNameOf`, but undefined while the namespace has no such service. */
+  heldNameOf(namespace: string, name: string): string | undefined {
+    return this.namespacesOf(name).has(namespace) ? this.meshNameOf(namespace, name) : undefined;
+  }
+
   /** Returns the namespaces that have a service of this name. */
   namespacesOf(name: string): ReadonlySet<string> {
     return this.#namespacesByName.get(foldName(name));

@@ -6,7 +6,7 @@ import { createAuthority } from '../certificates/authority.ts';
 import { encodeData, mustGetSecret, mustGetText } from '../certificates/secrets.ts';
 import { createServerSecret, issuesServerCertificate, readServerAuthority } from '../certificates/server-certificate.ts';
 import { COMPATIBILITY_VERSION, CURRENT_VERSION } from '../common/compatibility.ts';
-import { namesOf, releaseLabels } from '../common/names.ts';
+import { bootstrapSecretOf, namesOf, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 
 const GOSSIP_KEY_BYTES = 32;
@@ -58,10 +58,9 @@ async function setUpGossipKey(deps: InstallDeps): Promise<void> {
 }
 
 async function setUpManagementToken(deps: InstallDeps): Promise<void> {
-  const { secretName, secretKey } = deps.settings.global.acls.bootstrapToken;
-  const key = secretKey || 'token';
+  const { name, key } = bootstrapSecretOf(deps.settings);
   const create = () => ({ data: encodeData({ [key]: randomUuid(deps.random) }) });
-  requireForm(await ensureSecret(secretName || namesOf(deps.settings).bootstrapTokenSecret, deps, create), key, UUID, 'a UUID');
+  requireForm(await ensureSecret(name, deps, create), key, UUID, 'a UUID');
 }
 
 type Content = Omit<KubeSecret, 'metadata'> & Partial<Pick<KubeSecret, 'metadata'>> & Pick<KubeSecret['metadata'], 'annotations'>;

@@ -115,8 +115,8 @@ function gatewayNameOf(name: string, namespace: string, names: NameTable, { rele
 /** An upstream is the service of the pod's own namespace where there is one, and else has its name in the mesh. */
 function inOwnNamespace(upstream: Upstream, namespace: string, names: NameTable): Upstream {
   const { DestinationName: name, DestinationType, DestinationPeer, Datacenter } = upstream;
-  const isOwn = DestinationType !== 'prepared_query' && !DestinationPeer && !Datacenter && names.namespacesOf(name).has(namespace);
-  return isOwn ? { ...upstream, DestinationName: names.meshNameOf(namespace, name) } : upstream;
+  if (DestinationType === 'prepared_query' || DestinationPeer || Datacenter) return upstream;
+  return { ...upstream, DestinationName: names.heldNameOf(namespace, name) ?? name };
 }
 
 /** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */

@@ -129,10 +129,9 @@ class Resolver {
 
   #inNamespace(named: string, name: string): string {
     const namespace = named || this.#namespace;
-    const all = this.#names.namespacesOf(name);
     // A service outside of the cluster has no namespace, and manifests for Consul call that `default`.
-    if (all.size === 0 && (named === '' || named === 'default')) return name;
-    const meshName = all.has(namespace) ? this.#names.meshNameOf(namespace, name) : name + suffixOf(namespace);
+    if (this.#names.namespacesOf(name).size === 0 && (named === '' || named === 'default')) return name;
+    const meshName = this.#names.heldNameOf(namespace, name) ?? name + suffixOf(namespace);
     this.needed.push(meshName);
     return meshName;
   }
