@@ -113,7 +113,10 @@ export class Raft {
     }
     // The process was paused, and messages that the leader sent meanwhile have not been read yet. Do not start an election because of it.
     if (sinceMs > state.options.electionTimeoutMs / 2) resetElectionDeadline(state);
-    if (nowMs >= state.electionDeadlineMs) startPreVote(state);
+    if (nowMs < state.electionDeadlineMs) return;
+    // A server without a vote forgets a silent leader too, or it would never learn that it is cut off.
+    state.leader = undefined;
+    startPreVote(state);
   }
 
   #tickLeader(leadership: Leadership): void {
