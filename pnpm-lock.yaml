@@ -168,9 +168,15 @@ importers:
       '@lictor/sdk':
         specifier: workspace:*
         version: link:../sdk
+      '@lictor/server':
+        specifier: workspace:*
+        version: link:../server
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../xds
       undici:
         specifier: 8.12.4
         version: 8.12.4

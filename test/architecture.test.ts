@@ -28,7 +28,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   kubernetes: ['protocol', 'pki', 'mesh', 'sdk'],
   cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk', 'kubernetes'],
   conformance: ['test-kit', 'protocol', 'sdk'],
-  bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy'],
+  bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy', 'server', 'xds'],
   sim: ['protocol', 'pki', 'raft', 'server', 'config', 'client-agent', 'test-kit'],
   testing: ['test-kit', 'protocol', 'pki', 'sdk', 'proxy', 'agent'],
 };

@@ -9,8 +9,8 @@ import { freePorts, LICTOR, missingPrograms, run, TestProcess, until } from '../
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
-import { GRPC } from './support/raw-grpc.ts';
-import { SimulatedProxy } from './support/simulated-proxy.ts';
+import { GRPC_STATUS } from '../../packages/bench/src/fleet/raw-grpc.ts';
+import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const PORT_NAMES = ['app', 'api', 'web', 'upstream', 'apiAdmin', 'webAdmin', 'graceful', 'dns', 'scrape', 'merge'] as const;
 const API_TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'api' }] };
@@ -187,7 +187,7 @@ describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes
       () => new SimulatedProxy(cluster.ports.grpc, { id: 'many-proxy', node: 'pods', token: 'root' }),
     );
     onTestFinished(() => proxies.forEach((proxy) => proxy.close()));
-    expect(await Promise.race(proxies.map(({ call }) => call.ended))).toMatchObject({ code: GRPC.exhausted });
+    expect(await Promise.race(proxies.map(({ call }) => call.ended))).toMatchObject({ code: GRPC_STATUS.exhausted });
   });
 
   it('keep their listeners while their token is unknown, and log in again', async () => {

@@ -18,7 +18,7 @@ import { freePorts, run, until } from '../support/process.ts';
 import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
 import { startDatacenters } from '../traffic/support/datacenters.ts';
 import { exportsTo, peerMeshes, startPeerable } from './support/peered-meshes.ts';
-import { resourcesIn, SimulatedProxy } from './support/simulated-proxy.ts';
+import { resourcesIn, SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 import { type SnapshotAgent, startSnapshotAgent } from './support/snapshot-agent.ts';
 import { staticConfig } from './support/static-config.ts';
 

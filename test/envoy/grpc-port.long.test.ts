@@ -7,8 +7,8 @@ import type { ProxyReport } from '../../packages/protocol/src/index.ts';
 import { encodeMessage, RESOURCE_TYPES } from '../../packages/xds/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
-import { connectGrpc, DELTA_ADS, framed, GRPC, HEALTH_CHECK, RawCall } from './support/raw-grpc.ts';
-import { SimulatedProxy, type SimulatedProxyOptions } from './support/simulated-proxy.ts';
+import { connectGrpc, DELTA_ADS, framed, GRPC_STATUS, HEALTH_CHECK, RawCall } from '../../packages/bench/src/fleet/raw-grpc.ts';
+import { SimulatedProxy, type SimulatedProxyOptions } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const MIB = 2 ** 20;
 const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';
@@ -44,21 +44,21 @@ describe('the gRPC port', () => {
     );
     session = connectGrpc(agent.ports.grpc);
   }, 120_000);
-  afterEach(async () => expect(await new RawCall(session, HEALTH_CHECK).write(EMPTY).ended).toMatchObject({ code: GRPC.ok }));
+  afterEach(async () => expect(await new RawCall(session, HEALTH_CHECK).write(EMPTY).ended).toMatchObject({ code: GRPC_STATUS.ok }));
   afterAll(() => agent.stop());
 
   it("sends nothing without service:write for the proxy's service", async () => {
     await register('guarded', 'web');
     const { SecretID } = await tokenFor('guarded');
     for (const [token, code] of [
-      ['', GRPC.denied],
-      ['unknown', GRPC.unauthenticated],
-      [SecretID, GRPC.denied],
+      ['', GRPC_STATUS.denied],
+      ['unknown', GRPC_STATUS.unauthenticated],
+      [SecretID, GRPC_STATUS.denied],
     ] as const) {
       const proxy = simulate({ id: 'guarded', token });
       expect([(await proxy.call.ended).code, proxy.responseCount]).toEqual([code, 0]);
     }
-    expect((await simulate({ id: 'missing', token: 'root' }).call.ended).code).toBe(GRPC.notFound);
+    expect((await simulate({ id: 'missing', token: 'root' }).call.ended).code).toBe(GRPC_STATUS.notFound);
   });
 
   it('tells the anonymous token no more about which IDs exist than the HTTP API does', async () => {
@@ -68,14 +68,14 @@ describe('the gRPC port', () => {
       (await fetch(`http://127.0.0.1:${agent.ports.http}/v1/agent/service/${id}`)).status,
     ]);
     expect(await Promise.all(answers)).toEqual([
-      [GRPC.denied, 403],
-      [GRPC.notFound, 404],
+      [GRPC_STATUS.denied, 403],
+      [GRPC_STATUS.notFound, 404],
     ]);
   });
 
   it.each([
-    ['is deleted', (id: string) => api('DELETE', `/v1/acl/token/${id}`), GRPC.unauthenticated],
-    ['loses its right', (id: string) => api('PUT', `/v1/acl/token/${id}`, {}), GRPC.denied],
+    ['is deleted', (id: string) => api('DELETE', `/v1/acl/token/${id}`), GRPC_STATUS.unauthenticated],
+    ['loses its right', (id: string) => api('PUT', `/v1/acl/token/${id}`, {}), GRPC_STATUS.denied],
   ])('ends a stream without another response when its token %s', async (_, change, code) => {
     const { AccessorID, SecretID } = await tokenFor('web');
     await register('db-proxy', 'db');
@@ -107,14 +107,19 @@ describe('the gRPC port', () => {
   });
 
   it.each<[string, Buffer, number, OutgoingHttpHeaders?]>([
-    ['announces more than the limit', framed(Buffer.alloc(8), { length: 4 * MIB + 1 }), GRPC.exhausted],
-    ['is compressed', framed(gzipSync(Buffer.alloc(16 * MIB)), { isCompressed: true }), GRPC.unimplemented, { 'grpc-encoding': 'gzip' }],
-    ['is falsely marked as compressed', framed(Buffer.of(0xff), { isCompressed: true }), GRPC.invalid],
-    ['is no protobuf', framed(Buffer.alloc(100, 0xff)), GRPC.invalid],
-    ['has a million empty fields', framed(Buffer.alloc(2 * MIB, Buffer.of(0x1a, 0))), GRPC.invalid],
-    ['nests groups without end', framed(Buffer.alloc(MIB, 0x7b)), GRPC.invalid],
-    ['names no proxy', EMPTY, GRPC.invalid],
-    ['is never completed', framed(Buffer.alloc(8), { length: 9 }), GRPC.deadline],
+    ['announces more than the limit', framed(Buffer.alloc(8), { length: 4 * MIB + 1 }), GRPC_STATUS.exhausted],
+    [
+      'is compressed',
+      framed(gzipSync(Buffer.alloc(16 * MIB)), { isCompressed: true }),
+      GRPC_STATUS.unimplemented,
+      { 'grpc-encoding': 'gzip' },
+    ],
+    ['is falsely marked as compressed', framed(Buffer.of(0xff), { isCompressed: true }), GRPC_STATUS.invalid],
+    ['is no protobuf', framed(Buffer.alloc(100, 0xff)), GRPC_STATUS.invalid],
+    ['has a million empty fields', framed(Buffer.alloc(2 * MIB, Buffer.of(0x1a, 0))), GRPC_STATUS.invalid],
+    ['nests groups without end', framed(Buffer.alloc(MIB, 0x7b)), GRPC_STATUS.invalid],
+    ['names no proxy', EMPTY, GRPC_STATUS.invalid],
+    ['is never completed', framed(Buffer.alloc(8), { length: 9 }), GRPC_STATUS.deadline],
   ])('ends only the stream whose request %s', async (_, bytes, code, headers) => {
     expect(await new RawCall(session, DELTA_ADS, headers).write(bytes).ended).toMatchObject({ code });
   });
@@ -123,7 +128,7 @@ describe('the gRPC port', () => {
     await register('broken', 'web');
     const proxy = simulate({ id: 'broken', token: 'root' });
     await current('broken');
-    expect((await proxy.call.write(framed(Buffer.of(0xff))).ended).code).toBe(GRPC.invalid);
+    expect((await proxy.call.write(framed(Buffer.of(0xff))).ended).code).toBe(GRPC_STATUS.invalid);
     await until(async () => (await reportsOf('broken'))[0]?.State === 'disconnected');
   });
 
@@ -157,7 +162,7 @@ describe('the gRPC port', () => {
         await until(() => proxy.responseCount > responseCount || proxy.call.stream.readableEnded);
       }
     }
-    await expect.poll(() => new Set(codes)).toEqual(new Set([GRPC.exhausted]));
+    await expect.poll(() => new Set(codes)).toEqual(new Set([GRPC_STATUS.exhausted]));
     const { responseCount } = proxies[0]!;
     await register('naming', 'web', [{ DestinationName: 'db', LocalBindPort: 3 }]);
     await until(() => proxies[0]!.responseCount > responseCount);
@@ -194,20 +199,23 @@ describe('the gRPC port', () => {
 
   it("names the HTTP route for a method of Consul's own agents", async () => {
     const call = new RawCall(session, '/hashicorp.consul.internal.operator.OperatorService/TransferLeader').write(EMPTY);
-    expect(await call.ended).toEqual({ code: GRPC.unimplemented, details: expect.stringContaining('/v1/operator/raft/transfer-leader') });
+    expect(await call.ended).toEqual({
+      code: GRPC_STATUS.unimplemented,
+      details: expect.stringContaining('/v1/operator/raft/transfer-leader'),
+    });
   });
 
   it.each(['Read', 'WatchList'])('says that %s of the resource service is absent', async (method) => {
     const call = new RawCall(session, `/hashicorp.consul.resource.ResourceService/${method}`).write(EMPTY);
     expect(await call.ended).toEqual({
-      code: GRPC.unimplemented,
+      code: GRPC_STATUS.unimplemented,
       details: expect.stringContaining('v2 resource API is not part of Lictor'),
     });
   });
 
   it('matches paths exactly (CVE-2026-101914)', async () => {
     for (const path of [`${HEALTH_CHECK}x`, `${HEALTH_CHECK}/`, HEALTH_CHECK.slice(0, -1)]) {
-      expect((await new RawCall(session, path).write(EMPTY).ended).code).toBe(GRPC.unimplemented);
+      expect((await new RawCall(session, path).write(EMPTY).ended).code).toBe(GRPC_STATUS.unimplemented);
     }
   });
 });

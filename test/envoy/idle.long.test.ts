@@ -7,8 +7,8 @@ import type { ProxyReport, Timer } from '../../packages/protocol/src/index.ts';
 import { FakeClock } from '../../packages/base/src/testing/index.ts';
 import { aclConfig, agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
 import { freePorts, until } from '../support/process.ts';
-import { SimulatedProxy } from './support/simulated-proxy.ts';
-import { nodeOf, sidecar } from './support/xds-scale.ts';
+import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
+import { nodeOf, sidecar } from '../../packages/bench/src/fleet/fleet.ts';
 
 const PROXIES = 40;
 const MINUTE_MS = 60_000;

@@ -15,7 +15,7 @@ import { freePortRange, freePorts, LICTOR, run, TestProcess, until } from '../su
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
-import { GRPC } from './support/raw-grpc.ts';
+import { GRPC_STATUS } from '../../packages/bench/src/fleet/raw-grpc.ts';
 
 const PORT_NAMES = [
   'app',
@@ -242,7 +242,7 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     client.token = new Secret(token.SecretID);
     const { signal } = new AbortController();
     const snapshots = (ProxyID: string) => client.follow('WatchSnapshots', { Node: 'pods', ProxyID }, signal)[Symbol.asyncIterator]();
-    const denied = { code: GRPC.denied };
+    const denied = { code: GRPC_STATUS.denied };
     await expect(snapshots('api-proxy').next()).rejects.toMatchObject(denied);
     const report = decode(trafficReport, { Edges: [{ Source: 'web', Destination: 'api', Protocol: 'tcp', LastOutcome: 'allowed' }] });
     await expect(client.ask('ReportTraffic', report, signal)).rejects.toMatchObject(denied);

@@ -10,7 +10,7 @@ import { type LocalCluster, startCluster, type TestAgent } from '../../packages/
 import { freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
-import { SimulatedProxy } from './support/simulated-proxy.ts';
+import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'web' }] };
 const BROKEN_HOST = '127.0.0.4';

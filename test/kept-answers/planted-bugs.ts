@@ -17,6 +17,20 @@ export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] 
     replace: 'false',
     trial: 'ends with the permission',
   },
+  ...['service', 'node'].map((resource) => ({
+    name: `shares the whole catalog with a token that may not read one ${resource}`,
+    file: 'server/src/rpc/catalog-reader.ts',
+    find: `own.allowsPrefix('${resource}', '', 'read')`,
+    replace: `own.allowsAny('${resource}', 'read')`,
+    trial: 'is shared only by tokens that may read all of it',
+  })),
+  {
+    name: 'leaves a subscription with the query of its former permissions',
+    file: 'server/src/rpc/state-reads.ts',
+    find: 'return this.#open(call, this.#resolve(call));',
+    replace: 'return call.shared;',
+    trial: 'of a subscription loses what its token may no longer read',
+  },
   {
     name: 'ignores a new default token',
     file: 'api/src/http/kept-replies.ts',
@@ -45,8 +59,8 @@ export const MATRIX_BUGS: readonly (PlantedBug & { readonly failure: string })[]
   {
     name: 'shares a kept evaluation between tokens with different permissions',
     file: 'server/src/rpc/state-reads.ts',
-    find: 'const permissions = permissionsOf(call, resolved);',
-    replace: 'const permissions = OPEN;',
+    find: '(id = this.#nextPermissionId++)',
+    replace: '(id = 0)',
     failure: 'without a token',
   },
   {

@@ -47,8 +47,8 @@ export class Users {
     return this.#resolver.resolve4(`${service}.service.consul`).then(String, (error: NodeJS.ErrnoException) => error.code ?? '');
   }
 
-  async createReader(): Promise<{ readonly token: string; readonly policy: string }> {
-    const { ID } = await this.put<{ ID: string }>('acl/policy', { Name: randomUUID(), Rules: READ_ALL });
+  async createReader(exceptions = ''): Promise<{ readonly token: string; readonly policy: string }> {
+    const { ID } = await this.put<{ ID: string }>('acl/policy', { Name: randomUUID(), Rules: `${READ_ALL} ${exceptions}` });
     const { SecretID } = await this.put<{ SecretID: string }>('acl/token', { Policies: [{ ID }] });
     return { token: SecretID, policy: ID };
   }
@@ -108,6 +108,26 @@ export const TRIALS: Readonly<Record<string, (users: Users) => Promise<void>>> =
     await expectAlways(() => users.get('kv/private', ''), /^403/);
     await expectAlways(() => users.get('kv/private', '', { Authorization: `Bearer ${ROOT_TOKEN}` }), /^200/);
     await expectAlways(() => users.get('kv/private', '', { Authorization: `Bearer ${randomUUID()}` }), /^403/);
+  },
+  'is shared only by tokens that may read all of it': async (users) => {
+    const [whole, blind] = [await users.createReader(), await users.createReader('node "n31" { policy = "deny" }')];
+    const foreign = await users.createReader('service "shared" { policy = "deny" }');
+    for (const host of [31, 32]) await users.register('shared', host);
+    for (const path of ['health/service/shared', 'health/service/shared?cached']) {
+      await expectAlways(() => users.get(path, whole.token), /"n31"/);
+      await expectAlways(() => users.get(path, blind.token), /^200 (?!.*n31).*n32/s);
+      await expectAlways(() => users.get(path, foreign.token), /^200 (?!.*n31)/s);
+    }
+  },
+  'of a subscription loses what its token may no longer read': async (users) => {
+    const { token, policy } = await users.createReader();
+    const read = (): Promise<string> => users.get('health/service/followed?cached', token);
+    await users.register('followed', 31);
+    await expectAlways(read, /"n31"/);
+    await users.put(`acl/policy/${policy}`, { Name: randomUUID(), Rules: `${READ_ALL} node "n31" { policy = "deny" }` });
+    await users.register('followed', 32);
+    await until(async () => (await read()).includes('"n32"'), 'the new instance has arrived');
+    await expectAlways(read, /^200 (?!.*n31)/s);
   },
   'ends with the permission': async (users) => {
     const { token, policy } = await users.createReader();

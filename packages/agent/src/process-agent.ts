@@ -200,7 +200,7 @@ async function startLocalAgent(
   const left = Promise.withResolvers<void>();
   const agent = createAgent(startup.config, {
     ...deps,
-    server: role.cacheRpc ?? role.rpc,
+    server: role.rpc,
     onServersFound: (listener) => role.onServersFound(listener),
     version: API_VERSION,
     loadConfig: startup.loadConfig,

@@ -10,3 +10,20 @@ export function oneAtATime(): InTurn {
     return result;
   };
 }
+
+/** Like `oneAtATime`, for up to `limit` tasks at once. */
+export function atMostAtATime(limit: number): InTurn {
+  const waiting: (() => void)[] = [];
+  let running = 0;
+  return async (task) => {
+    if (running < limit) running += 1;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await task();
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) running -= 1;
+      else next();
+    }
+  };
+}

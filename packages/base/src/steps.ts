@@ -28,3 +28,24 @@ export function* flatMapInSteps<Item, Result>(items: Iterable<Item>, transform: 
   }
   return results;
 }
+
+/**
+ * Lets several jobs do one piece of work together. Each takes its next step, and all get its result or its error, so the work goes on when
+ * the job that has begun it is preempted or cancelled.
+ */
+export function shareSteps<T>(steps: Steps<T>): () => Steps<T> {
+  let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
+  return function* () {
+    while (outcome === undefined) {
+      try {
+        const next = steps.next();
+        if (next.done === true) outcome = { value: next.value };
+      } catch (error) {
+        outcome = { error };
+      }
+      if (outcome === undefined) yield;
+    }
+    if ('error' in outcome) throw outcome.error;
+    return outcome.value;
+  };
+}

@@ -309,6 +309,7 @@ export interface ServerSettings {
     readonly limits: { readonly handshakeTimeoutMs: number; readonly maxConnectionsPerClient: number };
   };
   readonly isBootstrap: boolean;
+  readonly isReadReplica?: boolean;
   readonly raftTiming: RaftTiming;
   readonly snapshotThreshold: number;
   readonly snapshotIntervalMs: number;

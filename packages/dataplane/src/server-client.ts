@@ -26,8 +26,9 @@ export type ByteStream = grpc.ClientDuplexStream<Uint8Array, Uint8Array>;
 /** The deadline of a call. It exceeds the time for which a server holds a call during an election. */
 const CALL_TIMEOUT_MS = 10_000;
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
-  // A server that has lost power closes no connection, so only an unanswered ping reveals it.
-  'grpc.keepalive_time_ms': 600,
+  // A server that has lost power closes no connection, so only an unanswered ping reveals it. A server answers the pings of thousands of
+  // pods, whose proxies keep their configuration meanwhile.
+  'grpc.keepalive_time_ms': 10_000,
   'grpc.enable_channelz': 0,
   'grpc.max_receive_message_length': 64 * 1024 * 1024,
   'grpc.enable_retries': 0,

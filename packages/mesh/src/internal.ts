@@ -94,7 +94,6 @@ export {
   ingressDnsNames,
   ingressGatewayConfig,
   type IngressPlace,
-  memoised,
   READABLE_BY_GATEWAY,
   reconcileGateways,
   withoutPort,

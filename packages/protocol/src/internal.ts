@@ -218,6 +218,8 @@ export {
   type RaftConfiguration,
   type ReadMethod,
   type ReadReply,
+  type Subscriber,
+  type Subscription,
   type Validity,
   type RequiredAccess,
   type ResolvedServiceConfig,

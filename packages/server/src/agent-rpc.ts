@@ -34,6 +34,8 @@ export interface AgentCalls extends RemoteCalls {
    * @throws LictorError when the new certificates cannot be used; the old ones then stay in use
    */
   reloadTls(material?: RpcTlsMaterial): void;
+  /** Ends the subscriptions at all other servers, so that their subscribers read again. */
+  keepSubscriptionsAt?(address: string): void;
   close(): void;
 }
 
@@ -78,6 +80,7 @@ export function createAgentCalls(tls: RpcTlsConfig | null, deps: AgentCallsDeps)
     reloadTls: (material) => {
       if (tls !== null) secured?.replace(material ?? loadRpcTlsFiles(tls.files, deps, tls.options));
     },
+    keepSubscriptionsAt: (address) => client.keepSubscriptionsAt(address),
     close: () => client.close(),
   };
 }
@@ -138,6 +141,7 @@ export function createEnrolledCalls(
       own = read;
       enrollChannel = channel;
     },
+    keepSubscriptionsAt: (address) => client?.keepSubscriptionsAt(address),
     close: () => client?.close(),
   };
 }

@@ -28,6 +28,7 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   dataDir: null,
   network: null,
   isBootstrap: true,
+  isReadReplica: false,
   serverHeartbeatIntervalMs: 1000,
   raftTiming: raftTiming(5),
   rpcHoldMs: 7000,

@@ -185,7 +185,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     : undefined;
   const traffic = new TrafficObserver({ clock, logger, nodeId: config.nodeId, remote: cluster.remote, directory: cluster.directory });
   const taps = new TapRegistry({ defaultWaitMs: config.defaultQueryTimeMs, maxWaitMs: config.maxQueryTimeMs }, { clock, consensus });
-  const { dispatcher, forwarder, forServers, forAgents, limiter, validate } = createCalls(config, {
+  const { dispatcher, forwarder, forServers, forAgents, limiter, readIndex, validate } = createCalls(config, {
     ...ports,
     ...leader,
     server,
@@ -205,7 +205,11 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     taps,
     tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
   });
-  cluster.serve({ servers: forServers, agents: forAgents, serversOnly: (method, request) => traffic.answer(method, request) });
+  cluster.serve({
+    servers: forServers,
+    agents: forAgents,
+    serversOnly: (method, request) => readIndex.answer(method, request) ?? traffic.answer(method, request),
+  });
   const usage = new UsageReporter(config.datacenter, { ...ports, store, consensus, pool });
 
   let opened = Promise.resolve();

@@ -10,7 +10,7 @@ import { addExposedPaths } from './resources/exposed-paths.ts';
 import { addMeshGateway } from './resources/mesh-gateway.ts';
 import { addUpstreamListeners } from './resources/outbound.ts';
 import { addPublicListener } from './resources/public-listener.ts';
-import { ResourceSet } from './resources/resource-set.ts';
+import { type MembersUse, ResourceSet } from './resources/resource-set.ts';
 import { addTerminatingGateway } from './resources/terminating-gateway.ts';
 import { addOutboundListener } from './resources/transparent/outbound-listener.ts';
 
@@ -44,11 +44,23 @@ export function buildResources(snapshot: ProxySnapshot, environment: BuildEnviro
 
 /** `buildResources` with a step for each upstream, target or rule. */
 export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Steps<Resources> {
+  return (yield* buildWithUses(snapshot, environment)).resources;
+}
+
+/** Also tells where the instances of upstreams have gone, unless that is not known, as after an extension. */
+export function* buildWithUses(
+  snapshot: ProxySnapshot,
+  environment: BuildEnvironment,
+): Steps<{ readonly resources: Resources; readonly membersUses: readonly MembersUse[] | undefined }> {
   const set = new ResourceSet(snapshot, environment.discoversFilters, environment.publicRoots);
   const parts = PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
   for (const add of parts) yield* add(set) ?? [];
   const trafficLog = set.config.flag('envoy_disable_traffic_reports') ? undefined : environment.trafficLog;
-  const resources = applyExtensions(set.finish(), snapshot, environment);
-  return trafficLog === undefined ? resources : addTrafficLoggers(resources, set, trafficLog, environment.envoyVersion);
+  const plain = set.finish();
+  const extended = applyExtensions(plain, snapshot, environment);
+  return {
+    resources: trafficLog === undefined ? extended : addTrafficLoggers(extended, set, trafficLog, environment.envoyVersion),
+    membersUses: extended === plain ? set.membersUses : undefined,
+  };
 }

@@ -12,11 +12,16 @@ import { clientStats } from './stats.ts';
 /** Creates the role of a client agent, which sends its calls to the servers. @throws LictorError for TLS files that cannot be used */
 export function createClientRole(config: RuntimeConfig, lan: GossipPool, { logger: parent, machine, ...deps }: RoleDeps): NodeRole {
   const logger = parent.named('client');
-  const servers = new ServerList({ ...deps, logger, source: serverSourceOf(lan) });
   const enrollDeps = { ...deps, machine, logger: parent.named('auto_config') };
   const enrollment = createAutoEncryptEnrollment(config) ?? createAutoConfigEnrollment(config, lan, enrollDeps);
   const enrolled = enrollment && createAutoEncryptClient(config, lan, enrollment, enrollDeps);
   const calls = enrolled?.calls ?? createAgentCalls(rpcTlsIfUsed(config, deps.rpcTls), { ...deps, logger });
+  const servers = new ServerList({
+    ...deps,
+    logger,
+    source: serverSourceOf(lan),
+    onRebalance: ({ address }) => calls.keepSubscriptionsAt?.(machine.routeTo(address)),
+  });
   const { rpcHoldMs: holdMs, defaultQueryTimeMs: defaultWaitMs, maxQueryTimeMs: maxWaitMs } = config;
   const limit = { rate: config.limits.rpcRate, burst: config.limits.rpcMaxBurst };
   let clientTimeoutMs = config.limits.rpcClientTimeoutMs;

@@ -45,8 +45,6 @@ export interface RoleDeps {
 export interface NodeRole {
   /** Carries the agent's calls to the servers. */
   readonly rpc: ServerRpc;
-  /** Carries the calls of the agent's cache, when they need another path than `rpc`. */
-  readonly cacheRpc?: ServerRpc;
   /** The number of sidecars and gateways in a server's catalog. */
   readonly countProxies?: () => number;
   /** The current leader and its changes. Only servers have this member. */

@@ -1,7 +1,7 @@
 import { createSniService, type GrpcCall, type SniService } from '@lictor/api/internal';
 import { fireInPool } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config';
-import { type CallOptions, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc, silentMetrics } from '@lictor/protocol';
+import { silentMetrics } from '@lictor/protocol';
 import { createServer, createServerConfig } from '@lictor/server';
 import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
 import { clientSettingsOf } from './auto-config/client-settings.ts';
@@ -13,9 +13,6 @@ import { systemMemoryGauge } from './memory-gauge.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { serverStats } from './stats.ts';
-
-/** The cache's share of the 10,000 concurrent calls of a follower's stream to the leader, which also carries the calls of its clients. */
-const MAX_FORWARDED_WAITS = 4_000;
 
 /** Creates the role of a server, which keeps the replicated state and votes in Raft. @throws LictorError for TLS files that cannot be used */
 export function createServerRole(
@@ -46,7 +43,6 @@ export function createServerRole(
   return {
     rpc: server.port,
     ...(server.peering && { sniService: createPeeringService(server.peering, config, deps) }),
-    cacheRpc: withLocalWaits(server.port, config.datacenter, () => server.consensus.isLeader),
     leader: server.consensus,
     countProxies: () => countProxies(server.store.plainReader()),
     failed: failed.promise,
@@ -67,33 +63,6 @@ export function createServerRole(
 /** Returns at least 1, because the directory is empty without a WAN pool. */
 function countDatacenters(directory: DatacenterDirectory | undefined): number {
   return Math.max(1, new Set(directory?.servers().map(({ datacenter }) => datacenter)).size);
-}
-
-/**
- * Wraps the calls of a server's own cache, which runs about a dozen blocking queries for each proxy. A follower forwards at most
- * `maxForwarded` of them to the leader. Further queries block on the follower's own state and then read from the leader without blocking,
- * so an answer can be late but never stale.
- */
-export function withLocalWaits(
-  server: ServerRpc,
-  datacenter: string,
-  isLeader: () => boolean,
-  maxForwarded = MAX_FORWARDED_WAITS,
-): ServerRpc {
-  let waiting = 0;
-  return {
-    async call<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions = {}): Promise<RpcReply<M>> {
-      const { query = {} } = options;
-      if (!query.minIndex || (options.datacenter || datacenter) !== datacenter) return server.call(method, request, options);
-      if (waiting >= maxForwarded && !isLeader()) {
-        // A follower that lags may not know the token yet, so only the leader's errors count.
-        const local = await server.call(method, request, { ...options, query: { ...query, consistency: 'stale' } }).catch(() => undefined);
-        if (local !== undefined) return server.call(method, request, { ...options, query: { ...query, minIndex: 0 } });
-      }
-      waiting += 1;
-      return server.call(method, request, options).finally(() => (waiting -= 1));
-    },
-  };
 }
 
 /** Creates the gRPC service on `ports.grpc_tls` that hands the streams of peered clusters to the server. */

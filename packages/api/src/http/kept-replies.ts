@@ -47,10 +47,9 @@ export class KeptReplies {
     return kept;
   }
 
-  /** Resolves with the kept reply to a consistent read, once a quorum has confirmed the leader. `find` never returns such a reply. */
-  confirm({ message, query }: ApiRequest): Promise<KeptReply | undefined> | undefined {
-    if (!query.has('consistent')) return undefined;
-    return this.#answers.useConfirmed(consistentKeyOf(message), (reply) => this.#fits(reply, message));
+  /** Resolves with the kept reply that `find` has left, to a consistent read or on a follower, once other servers have confirmed it. */
+  confirm({ message }: ApiRequest): Promise<KeptReply | undefined> | undefined {
+    return this.#answers.useConfirmed(keyOf(message), (reply) => this.#fits(reply, message));
   }
 
   /** Returns undefined for a request whose answer is not worth keeping. */
@@ -58,7 +57,7 @@ export class KeptReplies {
     const { message, query, target } = request;
     // The first waits for a change, and each use of the second is logged.
     if (query.has('index') || query.has('token')) return undefined;
-    const key = query.has('consistent') ? consistentKeyOf(message) : keyOf(message);
+    const key = keyOf(message);
     if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
     const headersRead = request.recordHeaders();
@@ -88,8 +87,4 @@ export class KeptReplies {
 function keyOf(message: RequestHead): string {
   const { headers, url } = message;
   return `${url ?? ''}\n${headerOf(message, 'x-consul-token')}\n${headers.authorization ?? ''}\n${headers['accept-encoding'] ?? ''}`;
-}
-
-function consistentKeyOf(message: RequestHead): string {
-  return `${keyOf(message)}\nconsistent`;
 }

@@ -65,14 +65,14 @@ export class KeptAnswers<Answer extends KeptAnswer> {
     const answer = this.#answers.get(key);
     if (answer === undefined || fits?.(answer) === false) return undefined;
     if (purpose === 'send' ? answer.validity.holds() : answer.validity.holds(false, purpose.vouchesFor)) return answer;
-    this.#answers.delete(key);
+    if (answer.validity.needsConfirmation !== true) this.#answers.delete(key);
     return undefined;
   }
 
-  /** Like `use`, for a consistent read: the answer is confirmed by a quorum first. Returns undefined at once when there is none. */
+  /** Like `use`, for an answer that a quorum or the leader has to confirm first. Returns undefined at once when there is none. */
   useConfirmed(key: string, fits: (answer: Answer) => boolean): Promise<Answer | undefined> | undefined {
     const answer = this.#answers.get(key);
-    if (answer === undefined || !fits(answer)) return undefined;
+    if (answer?.validity.needsConfirmation !== true || !fits(answer)) return undefined;
     return answer.validity.confirm?.().then((holds) => {
       if (holds) return answer;
       this.#answers.delete(key, answer);

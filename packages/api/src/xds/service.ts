@@ -32,7 +32,7 @@ const GAPS_WAIT_MS = 20_000;
 /** Envoy's aggregated discovery service. Whatever goes wrong ends the stream: Envoy then keeps its configuration, and connects again. */
 export class AdsService {
   readonly #deps: AdsDeps;
-  readonly #encoder = new ResourceEncoder();
+  readonly #encoder = new ResourceEncoder(() => this.#deps.metrics.incrCounter('xds.server.encoded'));
   readonly #unknownNames = new ByteBudget<GrpcCall>(MAX_UNKNOWN_NAME_BYTES, (call) =>
     call.fail(new LictorError('rate-limited', 'the xDS streams of this agent name too many resources that do not exist')),
   );

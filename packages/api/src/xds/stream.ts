@@ -9,13 +9,14 @@ import {
   type AdsRequest,
   AdsSession,
   type AdsVariant,
-  buildResourcesInSteps,
   decodeAdsRequest,
   encodeAdsResponse,
-  type EncodedResources,
   explainRejection,
+  replaceEndpoints,
   type ResourceEncoder,
   type TrafficLog,
+  translateSnapshot,
+  type Translation,
 } from '@lictor/xds/internal';
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
@@ -46,8 +47,7 @@ export class AdsStream {
   readonly #requestSend = coalesce(() => this.#send().catch((error: unknown) => this.#call.fail(error)));
   /** The newest snapshot, until its build begins. */
   #unbuilt: ProxySnapshot | undefined;
-  #built: ProxySnapshot | undefined;
-  #encoded: EncodedResources | undefined;
+  #built: Translation | undefined;
   #buildError = '';
   #warnings: readonly string[] = [];
   /** The likely causes of the rejections in force, by their text. */
@@ -132,7 +132,7 @@ export class AdsStream {
     const known = this.#causes;
     this.#causes = new Map();
     for (const { kind, names, detail } of this.#session.rejections()) {
-      const causes = known.get(detail) ?? explainRejection(this.#built!, detail);
+      const causes = known.get(detail) ?? explainRejection(this.#built!.snapshot, detail);
       this.#causes.set(detail, causes);
       if (!known.has(detail))
         logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail, causes: causes.join('; ') });
@@ -159,18 +159,17 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      const resources = yield* buildResourcesInSteps(snapshot, {
-        envoyVersion,
-        trafficLog,
-        publicRoots: machineCas,
-        discoversFilters: true,
-      });
-      this.#encoded = yield* encoder.encode(resources, this.#encoded);
-      this.#session.update(this.#encoded);
-      const warnings = [...resources.warnings, ...auditWarnings(snapshot)];
+      let built = this.#built && (yield* replaceEndpoints(this.#built, snapshot, encoder));
+      if (built === undefined) {
+        metrics.incrCounter('xds.server.built');
+        const environment = { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true };
+        built = yield* translateSnapshot(snapshot, environment, encoder, this.#built);
+      }
+      this.#session.update(built.resources);
+      const warnings = [...built.warnings, ...auditWarnings(snapshot)];
       for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
       if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
-      this.#built = snapshot;
+      this.#built = built;
       // The source of the snapshots has logged a gateway's problems.
       this.#warnings = [...warnings, ...(snapshot.Gateway?.Problems ?? [])];
       this.#buildError = '';

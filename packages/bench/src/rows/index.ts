@@ -6,6 +6,7 @@ import { catchUpRows } from './catch-up.ts';
 import { clientWatcherRows } from './client-watchers.ts';
 import { clientRows } from './clients.ts';
 import { dnsRows } from './dns.ts';
+import { fleetRows } from './fleet.ts';
 import { furtherHttpRows, httpRows } from './http.ts';
 import { nodeProxyRows } from './node-proxy.ts';
 import { raftFaultRows } from './raft-faults.ts';
@@ -50,4 +51,4 @@ export const FURTHER_ROWS: readonly Row[] = [
 ];
 
 /** Rows that take minutes, and only run when they are named. */
-export const LONG_ROWS: readonly Row[] = [...raftRestartRows, ...stormRows];
+export const LONG_ROWS: readonly Row[] = [...raftRestartRows, ...stormRows, ...fleetRows];

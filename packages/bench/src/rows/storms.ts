@@ -2,15 +2,16 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { writeDuring } from '../load/quiet-writer.ts';
 import type { StormPlan } from '../load/storm-thread.ts';
 import type { Goal, Row } from '../row.ts';
-import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import { BenchCluster } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 
 const STORM_MS = 15_000;
 const CALM_MS = 30_000;
-const WRITE_EVERY_MS = 100;
+const SAMPLE_EVERY_MS = 100;
 const WRITE_TIMEOUT_MS = 10_000;
 const LARGE_BYTES = 500_000;
 /** So many large values make the answer of 20 MB. */
@@ -63,33 +64,24 @@ async function measure(cluster: BenchCluster, storm: Storm, scope: Scope): Promi
   }
   // The disk may still be busy with the gigabytes that the last round has deleted.
   execFileSync('sync');
-  const [termBefore, mibBefore] = [await termOf(leader), leader.rssMib()];
+  const [termBefore, mibBefore] = [await leader.term(), leader.rssMib()];
   const answered = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const plan: StormPlan = { ...storm, port: leader.port, answered };
   const thread = new Worker(new URL('../load/storm-thread.ts', import.meta.url), { workerData: plan });
   scope.defer(async () => void (await thread.terminate()));
-  const writes: Promise<{ readonly isWritten: boolean; readonly tookMs: number }>[] = [];
   let peakMib = mibBefore;
-  for (const endMs = performance.now() + scope.timed(STORM_MS); performance.now() < endMs; await sleep(WRITE_EVERY_MS)) {
-    const startMs = performance.now();
-    writes.push(
-      leader.put('/v1/kv/other', 'x', WRITE_TIMEOUT_MS).then((isWritten) => ({ isWritten, tookMs: performance.now() - startMs })),
-    );
-    peakMib = Math.max(peakMib, leader.rssMib());
-  }
-  await thread.terminate();
-  const ended = await Promise.all(writes);
+  const { slowestMs, failures } = await writeDuring(leader.port, async () => {
+    for (const endMs = performance.now() + scope.timed(STORM_MS); performance.now() < endMs; await sleep(SAMPLE_EVERY_MS)) {
+      peakMib = Math.max(peakMib, leader.rssMib());
+    }
+    await thread.terminate();
+  });
   await scope.pause(CALM_MS);
   return {
-    slowestMs: Math.max(...ended.map(({ tookMs }) => tookMs)),
-    failures: ended.filter(({ isWritten }) => !isWritten).length + (await termOf(await cluster.ready())) - termBefore,
+    slowestMs,
+    failures: failures + (await (await cluster.ready()).term()) - termBefore,
     grownMib: peakMib - mibBefore,
     keptMib: leader.rssMib() - mibBefore,
     answered: Atomics.load(answered, 0),
   };
-}
-
-async function termOf(server: BenchServer): Promise<number> {
-  const self = JSON.parse((await server.get('/v1/agent/self', WRITE_TIMEOUT_MS)) ?? '{}') as { Stats?: { raft?: { term?: string } } };
-  return Number(self.Stats?.raft?.term);
 }

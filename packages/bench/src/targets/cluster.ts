@@ -7,6 +7,7 @@ import type { Scope } from './scope.ts';
 import type { Target } from './target.ts';
 
 const SERVERS = 3;
+const TERM_TIMEOUT_MS = 10_000;
 
 /** Both targets use Consul's fastest timing for production, and keep a server that was killed as a voter. */
 const CONFIG = 'performance { raft_multiplier = 1 } autopilot { cleanup_dead_servers = false }';
@@ -25,6 +26,7 @@ interface BenchServerPlan {
 /** One agent of a cluster, with its own data directory. */
 export class BenchServer extends BenchProgram {
   readonly port: number;
+  readonly grpcPort: number;
   readonly rpcAddress: string;
 
   constructor({ command }: Target, scope: Scope, { name, ports, joins, expect, hcl = '' }: BenchServerPlan) {
@@ -37,12 +39,14 @@ export class BenchServer extends BenchProgram {
       `-node=${name}`,
       '-log-level=warn',
       '-retry-interval=1s',
-      `-hcl=${CONFIG} ${hcl}`,
+      `-hcl=${CONFIG}`,
+      ...(hcl === '' ? [] : [`-hcl=${hcl}`]),
       ...joins.map((address) => `-retry-join=${address}`),
       ...agentFlags(command, ports),
     ];
     super(scope, { name, command, args, folder });
     this.port = ports[0] ?? 0;
+    this.grpcPort = ports[2] ?? 0;
     this.rpcAddress = `127.0.0.1:${ports[3] ?? 0}`;
   }
 
@@ -69,8 +73,16 @@ export class BenchServer extends BenchProgram {
 
   /** The index of the last log entry that this server has applied; 0 while it does not answer. */
   async appliedIndex(): Promise<number> {
-    const self = JSON.parse((await this.get('/v1/agent/self')) ?? '{}') as { Stats?: { raft?: { applied_index?: string } } };
-    return Number(self.Stats?.raft?.applied_index ?? 0);
+    return Number((await this.#raftStats())['applied_index'] ?? 0);
+  }
+
+  async term(): Promise<number> {
+    return Number((await this.#raftStats(TERM_TIMEOUT_MS))['term']);
+  }
+
+  async #raftStats(timeoutMs?: number): Promise<Record<string, string>> {
+    const self = JSON.parse((await this.get('/v1/agent/self', timeoutMs)) ?? '{}') as { Stats?: { raft?: Record<string, string> } };
+    return self.Stats?.raft ?? {};
   }
 }
 
@@ -116,12 +128,12 @@ export class BenchCluster {
     this.servers = servers;
   }
 
-  static async start(target: Target, scope: Scope, count = SERVERS): Promise<BenchCluster> {
+  static async start(target: Target, scope: Scope, count = SERVERS, hcl = ''): Promise<BenchCluster> {
     const ports = await freePorts(count * PORTS.length);
     const portsOf = (server: number): number[] => ports.slice(server * PORTS.length, (server + 1) * PORTS.length);
     const joins = Array.from({ length: count }, (_, server) => `127.0.0.1:${portsOf(server)[4] ?? 0}`);
     const servers = joins.map(
-      (_, server) => new BenchServer(target, scope, { name: `s${server + 1}`, ports: portsOf(server), joins, expect: count }),
+      (_, server) => new BenchServer(target, scope, { name: `s${server + 1}`, ports: portsOf(server), joins, expect: count, hcl }),
     );
     const cluster = new BenchCluster(target, servers);
     for (const server of servers) server.start();

@@ -267,7 +267,7 @@ describe('tokens and datacenters in the cache', () => {
     const ageMs = async (): Promise<number> => (await cache.get('Catalog.ListServices', {}, options)).ageMs;
     await cache.get('Catalog.ListServices', {}, options);
     isAway = true;
-    await clock.advance(3_600_000);
+    for (let minute = 0; minute < 60; minute++) await clock.advance(60_000).then(ageMs);
     expect(await ageMs()).toBeGreaterThan(2_900_000);
     isAway = false;
     cache.serversFound();

@@ -10,10 +10,10 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
-import { type BucketRate, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
+import { atMostAtATime, type BucketRate, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
-import type { ReadMethod } from '@lictor/protocol/internal';
+import type { ReadMethod, ReadReply, Subscription } from '@lictor/protocol/internal';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { EntryListeners } from './entry-listeners.ts';
 import { entryKey, isBackgroundType, permissionsKey } from './types.ts';
@@ -21,14 +21,20 @@ import { entryKey, isBackgroundType, permissionsKey } from './types.ts';
 /** How long a background query blocks, and how long an entry is kept after its last use, as in Consul. */
 const REFRESH_WAIT_MS = 600_000;
 export const IDLE_TTL_MS = 72 * 3_600_000;
+/** How long an entry is refreshed after its last use. */
+export const REFRESH_TTL_MS = 120_000;
+/** These reads decide who may connect, so an outage must find them as current as they can be, however long ago they were used. */
+const ALWAYS_REFRESHED: ReadonlySet<ReadMethod> = new Set<ReadMethod>(['ConnectCA.Roots', 'Intention.Match']);
+/** The subscriptions that are opened again at a time, because all of them end together when a server fails. */
+const MAX_RESUBSCRIBING = 256;
 /** How long a query blocks that tests whether the servers can be reached again. */
 const PROBE_WAIT_MS = 1_000;
 /** The pause between two entries that are refreshed when servers are found. */
 const RETRY_SPREAD_MS = 1;
 const SWEEP_INTERVAL_MS = 60_000;
 /**
- * The cache evicts idle entries above this number (CVE-2020-13250: Consul's cache had no limit). Each entry has a blocking query, and a
- * stream to a server takes 10,000 calls at a time, so that room remains for the agent's own calls.
+ * The cache evicts idle entries while more than this number have no watch (CVE-2020-13250: Consul's cache had no limit). Each entry may have a
+ * blocking query, and a stream to a server takes 10,000 calls at a time, so that room remains for the agent's own calls.
  */
 const MAX_ENTRIES = 8_000;
 const DEFAULT_WAIT_MS = 300_000;
@@ -38,12 +44,13 @@ const DEFAULT_WAIT_MS = 300_000;
  */
 const REMOTE_MAX_AGE_MS = 1_000;
 
-type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void | Promise<void>;
+export type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void;
+export type ListenOptions = Omit<WatchOptions, 'signal'>;
 
 /** Issues leaf certificates on this agent. The cache serves them together with the cached reads. */
 export interface LeafSource {
   get(request: LeafRequest, options: CacheOptions): Promise<CacheResult<'ConnectCA.Leaf'>>;
-  watch(request: LeafRequest, options: WatchOptions, onUpdate: OnUpdate<'ConnectCA.Leaf'>): void;
+  listen(request: LeafRequest, options: ListenOptions, onUpdate: OnUpdate<'ConnectCA.Leaf'>): () => void;
   readonly entryCount: number;
   stop(): void;
 }
@@ -69,7 +76,10 @@ interface Slot {
   readonly options: EntryOptions;
   readonly machine: CacheEntry;
   readonly listeners: EntryListeners;
-  readonly cancelled: AbortController;
+  /** Ends the running fetch. */
+  fetching: AbortController | undefined;
+  /** The subscription that the last reply has opened. It may have ended. */
+  updates: Subscription | undefined;
   /** Undefined until the entry is fetched under a limit. */
   fetches: { readonly rate: BucketRate; readonly bucket: TokenBucket } | undefined;
   timer: Timer | undefined;
@@ -80,6 +90,9 @@ interface Slot {
 export class Cache implements AgentCache {
   readonly #deps: CacheDeps;
   readonly #slots = new Map<string, Slot>();
+  /** The entries without a watch. */
+  readonly #unwatched = new Set<Slot>();
+  readonly #resubscribing = atMostAtATime(MAX_RESUBSCRIBING);
   readonly #maxEntries: number;
   #leaves: LeafSource | undefined;
   #sweep: Timer | undefined;
@@ -107,28 +120,51 @@ export class Cache implements AgentCache {
     return this.#get(type as ReadMethod, request as RpcRequest<ReadMethod>, options) as Promise<CacheResult<T>>;
   }
 
-  watch<T extends CacheType>(type: T, request: CacheRequest<T>, options: WatchOptions, onUpdate: OnUpdate<T>): void {
-    if (options.signal.aborted || this.#isStopped) return;
+  watch<T extends CacheType>(
+    type: T,
+    request: CacheRequest<T>,
+    options: WatchOptions,
+    onUpdate: (update: CacheUpdate<T>) => void | Promise<void>,
+  ): void {
+    const { signal } = options;
+    if (signal.aborted) return;
+    let latest: CacheUpdate<T>;
+    const deliver = coalesce(() => (signal.aborted ? undefined : onUpdate(latest)));
+    const end = this.listen(type, request, options, (update) => {
+      latest = update;
+      deliver();
+    });
+    signal.addEventListener('abort', end, { once: true });
+  }
+
+  /**
+   * Like `watch`, but calls back at once, possibly before it returns. A signal and a queue would take more memory than the entry itself.
+   * @returns the function that ends the watch
+   */
+  listen<T extends CacheType>(type: T, request: CacheRequest<T>, options: ListenOptions, onUpdate: OnUpdate<T>): () => void {
+    if (this.#isStopped) return () => undefined;
     if (type === 'ConnectCA.Leaf') {
-      if (this.#leaves === undefined) coalesce(() => onUpdate({ value: undefined, error: connectDisabled() }))();
-      else this.#leaves.watch(request as LeafRequest, options, onUpdate as OnUpdate<CacheType> as OnUpdate<'ConnectCA.Leaf'>);
-      return;
+      if (this.#leaves === undefined) onUpdate({ value: undefined, error: connectDisabled() });
+      return this.#leaves?.listen(request as LeafRequest, options, onUpdate as OnUpdate<CacheType>) ?? (() => undefined);
     }
-    const { clock } = this.#deps;
     const slot = this.#slot(type as ReadMethod, request, options);
-    const { machine, listeners } = slot;
-    const deliver = (): void | Promise<void> => {
-      const { known, lastError: error } = machine;
+    const watch = slot.listeners.watch(() => {
+      const { known, lastError: error } = slot.machine;
       if (known === undefined && error === undefined) return;
       const value = known?.value as CacheValue<T> | undefined;
-      return onUpdate({ value, error, ...(known?.meta.resultsFilteredByAcls === true && { isFiltered: true }) });
-    };
-    listeners.watch(options.signal, deliver, () => {
-      slot.lastUsedMs = clock.monotonic();
-      if (!listeners.isWatched) machine.endWatch();
+      onUpdate({ value, error, ...(known?.meta.resultsFilteredByAcls === true && { isFiltered: true }) });
     });
-    this.#apply(slot, machine.watch(clock.monotonic()));
-    if (options.mustRevalidate === true) this.#apply(slot, machine.revalidate(clock.monotonic()));
+    this.#unwatched.delete(slot);
+    this.#apply(slot, slot.machine.watch(slot.lastUsedMs));
+    if (options.mustRevalidate === true) this.#apply(slot, slot.machine.revalidate(slot.lastUsedMs));
+    watch.wake();
+    return () => {
+      slot.listeners.endWatch(watch);
+      slot.lastUsedMs = this.#deps.clock.monotonic();
+      if (slot.listeners.isWatched) return;
+      slot.machine.endWatch();
+      this.#unwatched.add(slot);
+    };
   }
 
   /** Retries the failed fetches without waiting for their backoff, because new servers were found. */
@@ -206,13 +242,15 @@ export class Cache implements AgentCache {
         options: { token: options.token, ...(Boolean(options.datacenter) && { datacenter: options.datacenter }) },
         machine: new CacheEntry(isBackgroundType(type), this.#deps.random, type === 'PreparedQuery.Execute' ? QUERY_POLL_MS : POLL_MS),
         listeners: new EntryListeners(),
-        cancelled: new AbortController(),
+        fetching: undefined,
+        updates: undefined,
         fetches: undefined,
         timer: undefined,
         lastUsedMs: nowMs,
       };
       this.#makeRoom();
       this.#slots.set(key, slot);
+      this.#unwatched.add(slot);
       this.#scheduleSweep();
     }
     slot.lastUsedMs = nowMs;
@@ -237,20 +275,37 @@ export class Cache implements AgentCache {
   #fetch(slot: Slot, minIndex: number, isProbe: boolean): void {
     const { server, clock, metrics } = this.#deps;
     const query = minIndex > 0 ? { minIndex, maxWaitMs: isProbe ? PROBE_WAIT_MS : REFRESH_WAIT_MS } : {};
-    const { signal } = slot.cancelled;
-    const ask = () => server.call(slot.type, slot.request as RpcRequest<ReadMethod>, { ...slot.options, query, signal });
+    const { signal } = (slot.fetching = new AbortController());
+    // Updates would arrive faster than `cache.entry_fetch_rate` allows.
+    const wantsUpdates = slot.machine.isBackground && (this.#deps.fetchRate?.()?.perSecond ?? Infinity) === Infinity;
+    const send = () => server.call(slot.type, slot.request as RpcRequest<ReadMethod>, { ...slot.options, query, signal, wantsUpdates });
+    const ask = slot.updates === undefined ? send : () => this.#resubscribing(send);
     const pauseMs = this.#reserveFetch(slot);
     const call = pauseMs === 0 ? ask() : sleep(clock, pauseMs, signal).then(ask);
     void call.then(
-      ({ value, meta }) => {
-        metrics.incrCounter('cache.fetch_success', 1);
-        this.#finish(slot, () => slot.machine.reply(clock.monotonic(), value, meta));
-      },
+      (reply) => (signal.aborted ? reply.updates?.cancel() : this.#fetched(slot, reply)),
       (thrown: unknown) => {
-        if (!slot.cancelled.signal.aborted) metrics.incrCounter('cache.fetch_error', 1);
+        if (signal.aborted) return;
+        metrics.incrCounter('cache.fetch_error', 1);
         this.#finish(slot, () => slot.machine.error(clock.monotonic(), LictorError.from(thrown)));
       },
     );
+  }
+
+  #fetched(slot: Slot, first: ReadReply<unknown>): void {
+    slot.fetching = undefined;
+    slot.updates = first.updates;
+    this.#take(slot, first);
+    first.updates?.follow({
+      onUpdate: (reply) => this.#take(slot, reply),
+      onEnd: () => this.#apply(slot, slot.machine.unsubscribed(this.#deps.clock.monotonic())),
+    });
+  }
+
+  #take(slot: Slot, { value, meta }: ReadReply<unknown>): void {
+    const { clock, metrics } = this.#deps;
+    metrics.incrCounter('cache.fetch_success', 1);
+    this.#finish(slot, () => slot.machine.reply(clock.monotonic(), value, meta, slot.updates !== undefined));
   }
 
   /** Returns the time in ms for which the next fetch of the entry has to wait. */
@@ -273,9 +328,9 @@ export class Cache implements AgentCache {
 
   /** Drops the least recently used idle entries, a few at a time, so that a flood of keys costs little for each. */
   #makeRoom(): void {
-    const excess = this.#slots.size + 1 - this.#maxEntries;
+    const excess = this.#unwatched.size + 1 - this.#maxEntries;
     if (excess <= 0) return;
-    const idle = [...this.#slots.values()].filter((slot) => slot.listeners.isEmpty).sort((a, b) => a.lastUsedMs - b.lastUsedMs);
+    const idle = [...this.#unwatched].filter((slot) => slot.listeners.isEmpty).sort((a, b) => a.lastUsedMs - b.lastUsedMs);
     for (const slot of idle.slice(0, excess + Math.ceil(this.#maxEntries / 20))) this.#drop(slot);
   }
 
@@ -283,10 +338,13 @@ export class Cache implements AgentCache {
     this.#sweep ??= this.#deps.clock.setTimer(SWEEP_INTERVAL_MS, () => {
       this.#sweep = undefined;
       const nowMs = this.#deps.clock.monotonic();
-      for (const slot of this.#slots.values()) {
+      for (const slot of this.#unwatched) {
+        if (!slot.listeners.isEmpty) continue;
+        const idleMs = nowMs - slot.lastUsedMs;
+        if (idleMs >= REFRESH_TTL_MS && !ALWAYS_REFRESHED.has(slot.type) && slot.machine.pause(nowMs)) stopRefreshing(slot);
         // An entry whose token was refused has no value to keep, and most such tokens were deleted with their service.
         const ttlMs = slot.machine.state.kind === 'denied' ? SWEEP_INTERVAL_MS : IDLE_TTL_MS;
-        if (!slot.listeners.isEmpty || nowMs - slot.lastUsedMs < ttlMs) continue;
+        if (idleMs < ttlMs) continue;
         this.#deps.metrics.incrCounter('cache.evict_expired', 1);
         this.#drop(slot);
       }
@@ -298,10 +356,17 @@ export class Cache implements AgentCache {
   #drop(slot: Slot): void {
     this.#slots.delete(slot.key);
     slot.machine.expire();
-    slot.timer?.cancel();
-    slot.cancelled.abort(new Error('cache entry dropped'));
-    slot.listeners.failAll(new LictorError('unavailable', 'cache entry dropped'));
+    this.#unwatched.delete(slot);
+    stopRefreshing(slot);
+    if (!slot.listeners.isEmpty) slot.listeners.failAll(new LictorError('unavailable', 'cache entry dropped'));
   }
+}
+
+function stopRefreshing(slot: Slot): void {
+  slot.timer?.cancel();
+  slot.fetching?.abort();
+  slot.updates?.cancel();
+  slot.updates = undefined;
 }
 
 /** True when a value is older than the caller's Cache-Control allows. Types with a background refresh are always current. */

@@ -1,4 +1,3 @@
-import { coalesce } from '@lictor/base';
 import { type Clock, LictorError } from '@lictor/protocol';
 
 interface Waiter {
@@ -15,13 +14,13 @@ interface Watch {
 
 /** The callers that wait for an entry's first value (`minIndex` 0) or for a change after an index, and the watches on the entry. */
 export class EntryListeners {
-  readonly #waiting = new Set<Waiter>();
-  /** Undefined before the first watch, because most of the thousands of entries have none. */
+  /** Each set is undefined before its first use, because most of the thousands of entries need only one of them. */
+  #waiting: Set<Waiter> | undefined;
   #watches: Set<Watch> | undefined;
 
   /** True while nothing needs the entry, so that it may be dropped. */
   get isEmpty(): boolean {
-    return this.#waiting.size === 0 && !this.isWatched;
+    return (this.#waiting?.size ?? 0) === 0 && !this.isWatched;
   }
 
   get isWatched(): boolean {
@@ -39,27 +38,26 @@ export class EntryListeners {
         reject: (error) => finish(() => reject(error)),
       };
       const finish = (settle: () => void): void => {
-        if (!this.#waiting.delete(waiter)) return;
+        if (this.#waiting?.delete(waiter) !== true) return;
         timer.cancel();
         signal?.removeEventListener('abort', onAbort);
         settle();
       };
-      this.#waiting.add(waiter);
+      (this.#waiting ??= new Set()).add(waiter);
       if (signal?.aborted) onAbort();
       else signal?.addEventListener('abort', onAbort, { once: true });
     });
   }
 
-  /** Calls `deliver` soon, and after each `notifyWatches` until `signal` aborts. `onEnd` is called then. */
-  watch(signal: AbortSignal, deliver: () => void | Promise<void>, onEnd: () => void): void {
-    const watch: Watch = { owner: this, wake: coalesce(() => (signal.aborted ? undefined : deliver())) };
-    const end = (): void => {
-      watch.owner.#watches?.delete(watch);
-      onEnd();
-    };
+  /** Calls `wake` in each `notifyWatches`, until the watch is ended. */
+  watch(wake: () => void): Watch {
+    const watch: Watch = { owner: this, wake };
     (this.#watches ??= new Set()).add(watch);
-    signal.addEventListener('abort', end, { once: true });
-    watch.wake();
+    return watch;
+  }
+
+  endWatch(watch: Watch): void {
+    watch.owner.#watches?.delete(watch);
   }
 
   /** Takes over from an entry that this one replaces: its watches continue here, and its waiting callers are woken to look again. */
@@ -78,15 +76,15 @@ export class EntryListeners {
 
   /** Wakes the callers that wait for a change. */
   notifyChange(): void {
-    for (const waiter of this.#waiting) waiter.resolve('changed');
+    for (const waiter of this.#waiting ?? []) waiter.resolve('changed');
   }
 
   /** Rejects the callers that wait for a first value. Others have a value and continue to wait. */
   fail(error: LictorError): void {
-    for (const waiter of this.#waiting) if (waiter.minIndex === 0) waiter.reject(error);
+    for (const waiter of this.#waiting ?? []) if (waiter.minIndex === 0) waiter.reject(error);
   }
 
   failAll(error: LictorError): void {
-    for (const waiter of this.#waiting) waiter.reject(error);
+    for (const waiter of this.#waiting ?? []) waiter.reject(error);
   }
 }

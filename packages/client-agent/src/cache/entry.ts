@@ -22,6 +22,11 @@ export interface EntryValue {
   readonly receivedAtMs: number;
 }
 
+interface PausedValue {
+  readonly known: EntryValue;
+  readonly lostContactAtMs: number;
+}
+
 /**
  * One cached read.
  *
@@ -29,17 +34,19 @@ export interface EntryValue {
  * - `fetching`: the first fetch is running
  * - `denied`: the servers refused this token. The next caller asks them again, because the permission may have been granted since
  * - `fresh`: there is a value and no running query (simple types, or between two refreshes, the next of which is due at `retryAtMs`)
- * - `refreshing`: there is a value, and a blocking query waits for the next one
+ * - `refreshing`: there is a value, and a subscription or a blocking query waits for the next one
  * - `backoff`: there is a value, the last refresh failed, and the next one is due at `retryAtMs`
+ * - `paused`: nobody has read the value for a while. It is no longer refreshed, and is served only if the next fetch fails
  * - `expired`: the entry was dropped
  */
 export type EntryState =
   | { readonly kind: 'empty' }
-  | { readonly kind: 'fetching' }
+  | { readonly kind: 'fetching'; readonly last?: PausedValue }
   | { readonly kind: 'denied' }
   | { readonly kind: 'fresh'; readonly known: EntryValue; readonly retryAtMs: number | undefined }
   | { readonly kind: 'refreshing'; readonly known: EntryValue; readonly sinceMs: number; readonly lostContactAtMs: number | undefined }
   | { readonly kind: 'backoff'; readonly known: EntryValue; readonly retryAtMs: number; readonly lostContactAtMs: number }
+  | { readonly kind: 'paused'; readonly last: PausedValue }
   | { readonly kind: 'expired' };
 
 /** The work for the driver after a step. */
@@ -70,6 +77,7 @@ export class CacheEntry {
   #isWatched = false;
   /** The running fetch began before the value was declared out of date, so another one has to follow it. */
   #isOutdated = false;
+  #unsubscribedAtMs: number | undefined;
   readonly #random: Random;
   readonly #pollMs: number;
 
@@ -112,8 +120,8 @@ export class CacheEntry {
   /** Handles a caller's request. `refetch` means that the known value is too old for the caller (simple types). */
   request(nowMs: number, refetch: boolean): EntryEffects {
     const state = this.#state;
-    if (state.kind === 'empty' || state.kind === 'denied') {
-      this.#state = { kind: 'fetching' };
+    if (state.kind === 'empty' || state.kind === 'denied' || state.kind === 'paused') {
+      this.#state = { ...state, kind: 'fetching' };
       return { fetchMinIndex: 0 };
     }
     if (refetch && state.kind === 'fresh') {
@@ -143,7 +151,26 @@ export class CacheEntry {
     this.#isWatched = false;
   }
 
-  reply(nowMs: number, value: unknown, meta: QueryMeta): EntryEffects {
+  /** Stops refreshing. Returns false for an entry that has nothing to stop, or whose value has to last through an outage. */
+  pause(nowMs: number): boolean {
+    const state = this.#state;
+    if (!this.isBackground || !('known' in state) || this.#lastError !== undefined) return false;
+    this.#state = { kind: 'paused', last: { known: state.known, lostContactAtMs: nowMs } };
+    return true;
+  }
+
+  /** Handles the end of the subscription. The next fetch tells whether that was an outage, a denial, or only a move to another server. */
+  unsubscribed(nowMs: number): EntryEffects {
+    const { known } = this;
+    if (known === undefined) return NOTHING;
+    const retryAtMs = (this.#unsubscribedAtMs ?? -Infinity) + UNCHANGED_PAUSE_MS;
+    this.#unsubscribedAtMs = nowMs;
+    this.#state = { kind: 'backoff', known, retryAtMs, lostContactAtMs: nowMs };
+    return nowMs < retryAtMs ? { wakeAtMs: retryAtMs } : this.retryNow(nowMs);
+  }
+
+  /** @param isSubscribed whether the later values arrive without a fetch */
+  reply(nowMs: number, value: unknown, meta: QueryMeta, isSubscribed = false): EntryEffects {
     const state = this.#state;
     if (state.kind !== 'fetching' && state.kind !== 'refreshing') return NOTHING;
     this.#failures = 0;
@@ -158,6 +185,10 @@ export class CacheEntry {
       return { ...this.#keep(known, nowMs + pauseMs), hasChanged: true };
     }
     const hasChanged = !isSame;
+    if (isSubscribed) {
+      this.#state = { kind: 'refreshing', known, sinceMs: nowMs, lostContactAtMs: undefined };
+      return { hasChanged };
+    }
     const answeredAtOnce = state.kind === 'refreshing' && nowMs - state.sinceMs < UNCHANGED_PAUSE_MS;
     if (answeredAtOnce && !hasChanged) {
       const retryAtMs = nowMs + UNCHANGED_PAUSE_MS;
@@ -178,6 +209,10 @@ export class CacheEntry {
       nowMs + Math.min(backoffMs(RETRY, this.#failures - 1, this.#random), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
     // The value is dropped after a denial, because a token that has lost the permission must not read it any longer.
     const isDenied = error.code === 'permission-denied';
+    if (!isDenied && state.kind === 'fetching' && state.last !== undefined) {
+      this.#state = { kind: 'backoff', ...state.last, retryAtMs };
+      return { wakeAtMs: retryAtMs, hasChanged: true };
+    }
     if (isDenied || state.kind === 'fetching') {
       this.#state = { kind: isDenied ? 'denied' : 'empty' };
       return this.#isWatched ? { failure: error, wakeAtMs: retryAtMs } : { failure: error };

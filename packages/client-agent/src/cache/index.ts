@@ -1,2 +1,2 @@
-export { Cache, type CacheDeps, IDLE_TTL_MS, type LeafSource } from './cache.ts';
-export { type WatchedRead, watchReads } from './watch-reads.ts';
+export { Cache, type CacheDeps, IDLE_TTL_MS, type LeafSource, type ListenOptions, type OnUpdate } from './cache.ts';
+export { type Reuse, type WatchedRead, watchReads } from './watch-reads.ts';

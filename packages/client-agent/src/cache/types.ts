@@ -32,7 +32,7 @@ export function entryKey(type: CacheType, request: unknown, options: Pick<CacheO
   // The lengths stand first, so that no token or datacenter can be mistaken for a part of its neighbour.
   const token = options.token.reveal();
   const datacenter = options.datacenter ?? '';
-  return `${type}|${datacenter.length}|${datacenter}|${token.length}|${token}|${requestKey(request)}`;
+  return [type, datacenter.length, datacenter, token.length, token, requestKey(request)].join('|');
 }
 
 const permissionsKeys = new WeakMap<Authorizer, string>();

@@ -237,7 +237,8 @@ describe('several watched reads', () => {
     store.set('y', '4');
     await clock.advance(IDLE_TTL_MS + 120_000);
     expect(seen).toEqual([]);
-    expect(server.calls.every(({ options }) => options.signal?.aborted)).toBe(true);
+    const lastCalls = new Map(server.calls.map(({ request, options }) => [JSON.stringify(request), options]));
+    expect(lastCalls.values().every(({ signal }) => signal?.aborted)).toBe(true);
   });
 
   it('run at most as often as a pause at the end of the run allows', async () => {

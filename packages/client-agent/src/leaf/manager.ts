@@ -1,5 +1,4 @@
-import type { AgentCache, CacheOptions, CacheResult, CacheUpdate, LeafRequest, WatchOptions } from '@lictor/api';
-import { coalesce } from '@lictor/base';
+import type { AgentCache, CacheOptions, CacheResult, LeafRequest } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
 import {
   type Clock,
@@ -14,9 +13,9 @@ import {
   type Timer,
 } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
-import { IDLE_TTL_MS, type LeafSource } from '../cache/index.ts';
+import { IDLE_TTL_MS, type LeafSource, type ListenOptions, type OnUpdate } from '../cache/index.ts';
 import { EntryListeners } from '../cache/entry-listeners.ts';
-import { issueLeaf, type IssueRequest, SigningQueue } from './signing.ts';
+import { createSigningQueue, issueLeaf, type IssueRequest } from './signing.ts';
 import { LeafMachine } from './machine.ts';
 
 /** The interval at which wall-clock times are compared. A timer for three days would not advance while a laptop sleeps. */
@@ -58,7 +57,7 @@ export class LeafManager implements LeafSource {
   readonly #deps: LeafDeps;
   readonly #leaves = new Map<string, Leaf>();
   readonly #stopped = new AbortController();
-  readonly #queue = new SigningQueue();
+  readonly #queue = createSigningQueue();
   #ticker: Timer | undefined;
   /** Ends the watch on the roots, which lasts as long as there are leaves. */
   #rootsWatch: AbortController | undefined;
@@ -100,19 +99,23 @@ export class LeafManager implements LeafSource {
     }
   }
 
-  watch(request: LeafRequest, options: WatchOptions, onUpdate: (update: CacheUpdate<'ConnectCA.Leaf'>) => void | Promise<void>): void {
+  listen(request: LeafRequest, options: ListenOptions, onUpdate: OnUpdate<'ConnectCA.Leaf'>): () => void {
     if (request.service === '') {
-      coalesce(() => onUpdate({ value: undefined, error: withoutService() }))();
-      return;
+      onUpdate({ value: undefined, error: withoutService() });
+      return () => undefined;
     }
-    const deliver = (): void | Promise<void> => {
+    const leaf = this.#leaf(request, options);
+    const watch = leaf.listeners.watch(() => {
       if (this.#stopped.signal.aborted) return;
       const { cert, lastError } = this.#leaf(request, options);
-      if (cert !== undefined || lastError !== undefined) return onUpdate({ value: cert, error: lastError });
-    };
-    const leaf = this.#leaf(request, options);
-    leaf.listeners.watch(options.signal, deliver, () => (leaf.lastUsedMs = this.#deps.clock.monotonic()));
+      if (cert !== undefined || lastError !== undefined) onUpdate({ value: cert, error: lastError });
+    });
     if (leaf.machine.request()) this.#sign(leaf);
+    watch.wake();
+    return () => {
+      leaf.listeners.endWatch(watch);
+      leaf.lastUsedMs = this.#deps.clock.monotonic();
+    };
   }
 
   /** One leaf serves `Billing` and `billing`. It contains the registered spelling, because other proxies compare SPIFFE IDs exactly. */
@@ -263,7 +266,7 @@ export class LeafManager implements LeafSource {
   #request(request: IssueRequest): Promise<IssuedCert> {
     const { server, config } = this.#deps;
     const issue = (): Promise<IssuedCert> => issueLeaf(server, request, this.#stopped.signal);
-    return request.datacenter === config().datacenter ? this.#queue.run(issue) : issue();
+    return request.datacenter === config().datacenter ? this.#queue(issue) : issue();
   }
 
   #drop(leaf: Leaf): void {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { SigningQueue } from './signing.ts';
+import { createSigningQueue } from './signing.ts';
 
 it('starts eight requests at a time, in order, and goes on after failures', async () => {
-  const queue = new SigningQueue();
+  const queue = createSigningQueue();
   const all = Array.from({ length: 20 }, (_, at) => at);
   const started: number[] = [];
   const outcomes = all.map((at) =>
-    queue.run(() => {
+    queue(() => {
       started.push(at);
       return Promise.reject(new Error('refused'));
     }),

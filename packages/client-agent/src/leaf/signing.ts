@@ -1,3 +1,4 @@
+import { atMostAtATime, type InTurn } from '@lictor/base';
 import { createCsr, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki';
 import { DEFAULT_PARTITION } from '@lictor/pki/internal';
 import { type CaRoots, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
@@ -43,19 +44,6 @@ function makeCsr(build: () => string): string {
 }
 
 /** Limits the concurrent signing requests, because one that the leader refuses costs a new key and a pause of up to a minute. */
-export class SigningQueue {
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
-
-  async run<T>(issue: () => Promise<T>): Promise<T> {
-    if (this.#running < MAX_RUNNING) this.#running += 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await issue();
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#running -= 1;
-      else next();
-    }
-  }
+export function createSigningQueue(): InTurn {
+  return atMostAtATime(MAX_RUNNING);
 }

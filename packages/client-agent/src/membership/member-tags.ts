@@ -22,6 +22,7 @@ export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string
     raft_vsn: '3',
     ft_fs: '1',
     ft_si: '1',
+    ...(config.serverSettings.isReadReplica === true && { nonvoter: '1', read_replica: '1' }),
     ...(config.bootstrap && { bootstrap: '1' }),
     ...(config.bootstrapExpect > 0 && { expect: String(config.bootstrapExpect) }),
     ...(config.ports.grpc > 0 && { grpc_port: String(config.ports.grpc) }),

@@ -45,7 +45,16 @@ function build(proxy: NodeService, changed: Entries = {}, last?: ProxySnapshot, 
     return entries[type]?.(request) ?? UNANSWERED;
   }) as WatchedRead;
   const settings = { ...config, enableCentralServiceConfig: false };
-  return runToEnd(buildSnapshot(proxy, [], { read, token: NO_TOKEN, mayRepresent: () => true, config: settings, last }));
+  return runToEnd(
+    buildSnapshot(proxy, [], {
+      read,
+      reuse: <T>(_name: string, _inputs: unknown, compute: () => T) => compute(),
+      token: NO_TOKEN,
+      mayRepresent: () => true,
+      config: settings,
+      last,
+    }),
+  );
 }
 
 function valueOf(result: ReadResult<ProxySnapshot>): ProxySnapshot {

@@ -1,5 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { Steps } from '@lictor/base';
+import { sameValue, type Steps } from '@lictor/base';
 import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
 import { type ExposePath, type NodeService, WILDCARD } from '@lictor/protocol';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
@@ -31,29 +30,42 @@ export function* buildSnapshot(
   exposedChecks: readonly ExposePath[],
   reads: SnapshotReads,
 ): Steps<ReadResult<ProxySnapshot>> {
-  const { read, token, config, last, omissions } = reads;
+  const { read, reuse, token, config, last, omissions } = reads;
   // Only the targets and upstreams of a gateway report omissions.
   const silentReads = { ...reads, omissions: undefined };
   const options = { token, datacenter: config.datacenter };
   const Service = representedBy(own);
-  const roots = readyOrThrow(read('ConnectCA.Roots', {}, options));
-  const leaf = readyOrThrow(read('ConnectCA.Leaf', { service: Service }, options));
-  const central = readyOrThrow(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
-  const mesh = readEntry('mesh', 'mesh', reads);
-  const proxyDefaults = readEntry('proxy-defaults', 'global', reads);
-  const merged = central.state === 'ready' && config.enableCentralServiceConfig ? mergeServiceConfig(own, central.value) : own;
-  const roleResult = readRole(own, merged.Proxy, reads);
-  const inbound = readInbound(Service, ready(merged.Proxy.Config ?? {}), merged.Proxy.MutualTLSMode === 'permissive', silentReads);
-
-  const forUpstreams = allReady({ Roots: roots, central, role: roleResult });
-  if (forUpstreams.state === 'pending') return PENDING;
-  const { Roots, role } = forUpstreams.value;
-  const Denied = role.kind === 'sidecar' && role.Proxy.Mode === 'transparent' ? readDenied(role, reads) : undefined;
-  const upstreams = yield* readUpstreams(role.kind === 'gateway' ? role.upstreams : wantedBy(role.Proxy), {
-    ...(role.kind === 'gateway' ? reads : silentReads),
-    trustDomain: Roots.TrustDomain,
-    ...(role.kind === 'sidecar' && { affinityKey: own.ID }),
+  const { roots, leaf, mesh, proxyDefaults } = reuse('mesh', [Service], () => ({
+    roots: readyOrThrow(read('ConnectCA.Roots', {}, options)),
+    leaf: readyOrThrow(read('ConnectCA.Leaf', { service: Service }, options)),
+    mesh: readEntry('mesh', 'mesh', reads),
+    proxyDefaults: readEntry('proxy-defaults', 'global', reads),
+  }));
+  const { central, merged } = reuse('settings', [own, config], () => {
+    const found = readyOrThrow(read('ConfigEntry.ResolveServiceConfig', centralConfigRequest(own), options));
+    return {
+      central: found,
+      merged: found.state === 'ready' && config.enableCentralServiceConfig ? mergeServiceConfig(own, found.value) : own,
+    };
   });
+  const roleResult = readRole(own, merged.Proxy, reads);
+  const { Config, MutualTLSMode } = merged.Proxy;
+  const inbound = reuse('inbound', [merged, config], () =>
+    readInbound(Service, ready(Config ?? {}), MutualTLSMode === 'permissive', silentReads),
+  );
+
+  if (roots.state === 'pending' || central.state === 'pending' || roleResult.state === 'pending') return PENDING;
+  const [Roots, role] = [roots.value, roleResult.value];
+  const isTransparent = role.kind === 'sidecar' && role.Proxy.Mode === 'transparent';
+  const Denied = isTransparent ? reuse('denied', [role], () => readDenied(role, reads)) : undefined;
+  const upstreams = yield* readUpstreams(
+    role.kind === 'gateway' ? role.upstreams : reuse('wanted', [role.Proxy], () => wantedBy(role.Proxy)),
+    {
+      ...(role.kind === 'gateway' ? reads : silentReads),
+      trustDomain: Roots.TrustDomain,
+      ...(role.kind === 'sidecar' && { affinityKey: own.ID }),
+    },
+  );
 
   const settled = settleUpstreams(upstreams, role, last);
   const parts = allReady({ Leaf: leaf, Inbound: inbound, Mesh: mesh, ProxyDefaults: proxyDefaults, settled });
@@ -92,7 +104,9 @@ export function* buildSnapshot(
 function readRole(own: NodeService, Proxy: NodeService['Proxy'], reads: SnapshotReads): ReadResult<Role> {
   if (own.Kind !== 'connect-proxy') return mapReady(readGateway(own, reads), (part) => ({ kind: 'gateway', Proxy, ...part }));
   if (own.ID === '') return ready({ kind: 'program', Proxy });
-  return mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'sidecar', ...completed }));
+  return reads.reuse('role', [own, Proxy, reads.config], () =>
+    mapReady(readImpliedUpstreams(own, Proxy, reads), (completed) => ({ kind: 'sidecar', ...completed })),
+  );
 }
 
 function wantedBy({ Upstreams, Config }: NodeService['Proxy']): readonly WantedUpstream[] {
@@ -133,7 +147,8 @@ function* reuseUnchanged<T extends object>(before: T | undefined, next: T): Step
   const keys = Object.keys(next) as (keyof T)[];
   const merged = { ...next };
   for (const key of keys) {
-    if (isDeepStrictEqual(before[key], next[key])) merged[key] = before[key];
+    if (before[key] === next[key]) continue;
+    if (sameValue(before[key], next[key])) merged[key] = before[key];
     yield;
   }
   return keys.length === Object.keys(before).length && keys.every((key) => merged[key] === before[key]) ? before : merged;

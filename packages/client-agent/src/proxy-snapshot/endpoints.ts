@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { sameValue } from '@lictor/base';
 import type { CheckServiceNode } from '@lictor/protocol';
 import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
@@ -18,6 +19,8 @@ const AFFINITY_META = 'k8s-session-affinity';
 /** A list in the cache is converted once for all proxies that read it. */
 const converted = new WeakMap<readonly CheckServiceNode[], EndpointsByHealth>();
 const convertedForOnlyPassing = new WeakMap<readonly CheckServiceNode[], EndpointsByHealth>();
+/** An unchanged endpoint stays the same object, because each proxy compares a new list with its last. */
+const lastEndpoints = new WeakMap<CheckServiceNode['Service'], MeshEndpoint>();
 
 /**
  * Turns instances into endpoints. Those without a usable port or identity are left out.
@@ -64,7 +67,7 @@ function endpointOf({ Node, Service, Checks }: CheckServiceNode, service: string
   const Weight = Math.max(1, Checks.some(({ Status }) => Status === 'warning') ? Service.Weights.Warning : Service.Weights.Passing);
   if (identity === '' || Service.Port < 1 || Service.Port > 65_535) return undefined;
   const Locality = localityOf(Service.Locality) ?? localityOf(Node.Locality);
-  return {
+  const endpoint: MeshEndpoint = {
     ID: `${Node.Node}/${Service.ID}`,
     Host: Service.Address || Node.Address,
     Port: Service.Port,
@@ -73,6 +76,8 @@ function endpointOf({ Node, Service, Checks }: CheckServiceNode, service: string
     Weight,
     ...(Locality !== undefined && { Locality }),
   };
+  if (!sameValue(lastEndpoints.get(Service), endpoint)) lastEndpoints.set(Service, endpoint);
+  return lastEndpoints.get(Service);
 }
 
 /** Accepts both spellings of the keys, because the catalog stores a locality as the user wrote it. */

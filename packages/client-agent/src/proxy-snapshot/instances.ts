@@ -1,3 +1,4 @@
+import { memoised } from '@lictor/base';
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { ChainTarget, CheckServiceNode } from '@lictor/protocol';
 import { type EndpointsByHealth, endpointsOf, isHealthy } from './endpoints.ts';
@@ -11,6 +12,8 @@ export interface Selection {
 }
 
 const IS_GATEWAY = 'Service.Kind == "terminating-gateway"';
+/** A list in the cache is searched once for all proxies that read it. */
+const gatewaysAmong = memoised((instances: readonly CheckServiceNode[]) => instances.filter(isGateway));
 
 /** The service's own instances, which a terminating gateway calls. */
 export function readOwnInstances(selection: Selection, reads: SnapshotReads): Outcome<EndpointsByHealth> {
@@ -33,12 +36,12 @@ export function readMeshInstances(
   if (value === undefined) return { value, error, hasGateways: false };
   const convert = (instances: readonly CheckServiceNode[]): EndpointsByHealth =>
     endpointsOf(translateCheckedInstances(reads.config, datacenter, instances), service, subset.OnlyPassing);
-  if (!value.some(isGateway)) return { value: convert(value), hasGateways: false };
+  if (gatewaysAmong(value).length === 0) return { value: convert(value), hasGateways: false };
 
   const behind = readHealth(selection, { connect: false, filter: subset.Filter ?? '' }, reads);
   if (isUnanswered(behind)) return { value: undefined, hasGateways: true };
   if (!hasNoHealthyInstance(behind, subset)) return { value: convert(value), hasGateways: true };
-  const gateways = convert(value.filter(isGateway));
+  const gateways = convert(gatewaysAmong(value));
   const { healthy, unhealthy } = convert(value.filter((instance) => !isGateway(instance)));
   return { value: { healthy, unhealthy: [...unhealthy, ...gateways.healthy, ...gateways.unhealthy] }, hasGateways: true };
 }

@@ -3,13 +3,14 @@ import type { RuntimeConfig } from '@lictor/config';
 import { isAclOutage, isTokenNotFound } from '@lictor/mesh/internal';
 import type { ConfigEntry, ErrorCode, LictorError } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import type { WatchedRead } from '../cache/index.ts';
+import type { Reuse, WatchedRead } from '../cache/index.ts';
 import type { Omissions } from './omissions.ts';
 import { PENDING, ready, type ReadResult } from './read-result.ts';
 
 /** The access to the cache and the settings with which one build of a snapshot reads its parts. */
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {
   readonly read: WatchedRead;
+  readonly reuse: Reuse;
   readonly config: RuntimeConfig;
   /** The snapshot that was last sent to the proxy. Absent for the first build. */
   readonly last?: ProxySnapshot | undefined;

@@ -1,4 +1,5 @@
-import { memoised, meshSchema } from '@lictor/mesh/internal';
+import { memoised, SharedResults } from '@lictor/base';
+import { meshSchema } from '@lictor/mesh/internal';
 import { type CheckServiceNode, decode, type DiscoveryChain, type ExposePath } from '@lictor/protocol';
 import { foldName, type ProxySnapshot, type SidecarSnapshot, type StrictService, upstreamId } from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
@@ -7,6 +8,8 @@ import type { SnapshotReads } from './reads.ts';
 
 /** The list has all services of the mesh, and seldom changes between two snapshots. */
 const foldedNamesOf = memoised((services: readonly StrictService[]) => new Set(services.map(({ Name }) => foldName(Name))));
+
+const settled = new SharedResults<ReturnType<typeof settleIntercepted>>();
 
 export function readSidecar(
   { Proxy, allowed }: CompletedProxy,
@@ -20,10 +23,21 @@ export function readSidecar(
   return {
     ExposedChecks,
     AgentAddress: reads.config.advertiseAddress,
-    ...(Proxy.Mode === 'transparent' ? settleIntercepted(readClaimants(Proxy, upstreams, Mesh, reads)) : { Intercepted: [] }),
+    ...(Proxy.Mode === 'transparent' ? settleOnce(readClaimants(Proxy, upstreams, Mesh, reads)) : { Intercepted: [] }),
     Destinations: allowed.filter(({ Destination }) => Destination !== undefined),
     TerminatedUpstreams: terminated.map(([id]) => id),
   };
+}
+
+/** All proxies with the same upstreams share the result. */
+function settleOnce(claimants: readonly Claimant[]): ReturnType<typeof settleIntercepted> {
+  const inputs = claimants.flatMap(({ id, chain, instances, allowsPlaintext }) => [
+    id,
+    chain,
+    instances.length && instances,
+    allowsPlaintext,
+  ]);
+  return settled.get(inputs, () => settleIntercepted(claimants));
 }
 
 function readClaimants(

@@ -1,19 +1,19 @@
-import type { AgentCache, ProxySnapshots, SnapshotOptions } from '@lictor/api';
-import { runToEnd, type Steps } from '@lictor/base';
+import type { ProxySnapshots, SnapshotOptions } from '@lictor/api';
+import { runToEnd, SharedResults, type Steps } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import { catalogProxyOf } from '@lictor/mesh/internal';
 import { decode, LictorError, type Logger, type NodeService, type Secret } from '@lictor/protocol';
 import { nodeService, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
-import { watchReads } from '../cache/index.ts';
+import { type Cache, watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
 import type { LocalState } from '../local/index.ts';
 import { buildSnapshot } from './build.ts';
 import { Omissions } from './omissions.ts';
-import { PENDING, type ReadResult } from './read-result.ts';
+import { mapReady, PENDING, type ReadResult } from './read-result.ts';
 import { readyOrThrow, type SnapshotReads, trackMissing } from './reads.ts';
 
 export interface ProxySnapshotDeps {
-  readonly cache: AgentCache;
+  readonly cache: Pick<Cache, 'listen'>;
   readonly state: Pick<LocalState, 'liveServices' | 'checks' | 'onService'>;
   readonly config: () => RuntimeConfig;
   /** Gets a warning for each service or instance that a gateway leaves out. */
@@ -37,8 +37,10 @@ export interface SnapshotTaps {
   subscribe(proxy: TappedProxy, signal: AbortSignal): ReadTaps;
 }
 
+const nodeConfigs = new SharedResults<RuntimeConfig>();
+
 /**
- * Makes the snapshots of proxies from watched entries of the cache. The cache asks the leader and keeps its last good values, so neither a server
+ * Makes the snapshots of proxies from watched entries of the cache. The cache reads in step with the leader and keeps its last good values, so neither a server
  * that lags nor an outage empties a snapshot.
  */
 export class ProxySnapshotSource implements ProxySnapshots {
@@ -61,13 +63,16 @@ export class ProxySnapshotSource implements ProxySnapshots {
     let last: ProxySnapshot | undefined;
     let lastTaps: ProxySnapshot['Taps'];
     let logged: ReadonlySet<string> = new Set();
-    const rebuild = watchReads(cache, watching.signal, async (read) => {
+    const rebuild = watchReads(cache, watching.signal, async (read, reuse) => {
       await slices?.turn();
       if (watching.signal.aborted) return;
       try {
         let hasGaps = false;
         const omissions = new Omissions();
-        const reads = trackMissing({ read, token, mayRepresent, isEnvoy, config: config(), last, omissions }, () => (hasGaps = true));
+        const reads = trackMissing(
+          { read, reuse, token, mayRepresent, isEnvoy, config: config(), last, omissions },
+          () => (hasGaps = true),
+        );
         const steps =
           catalogNode === undefined
             ? this.#buildLocal(unregistered ?? this.#registered(request.ProxyID), reads)
@@ -116,12 +121,16 @@ export class ProxySnapshotSource implements ProxySnapshots {
 
 /** Builds the snapshot of a proxy on another node. It has no exposed checks, because only the agent that runs a check can expose it. */
 function* buildFromCatalog(nodeName: string, serviceId: string, reads: SnapshotReads): Steps<ReadResult<ProxySnapshot>> {
-  const answer = readyOrThrow(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
-  if (answer.state === 'pending') return PENDING;
-  const { node, proxy } = catalogProxyOf(answer.value, serviceId);
-  // The agent's own values of these two settings apply only to its own node and services.
-  const config = { ...reads.config, locality: node.Locality, enableCentralServiceConfig: true };
-  return yield* buildSnapshot(proxy, [], { ...reads, config });
+  const found = reads.reuse('registration', [reads.config], () => {
+    const answer = readyOrThrow(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
+    return mapReady(answer, (services) => {
+      const { node, proxy } = catalogProxyOf(services, serviceId);
+      // The agent's own values of these two settings apply only to its own node and services.
+      const configOfNode = (): RuntimeConfig => ({ ...reads.config, locality: node.Locality, enableCentralServiceConfig: true });
+      return { proxy, config: nodeConfigs.get([reads.config, JSON.stringify(node.Locality)], configOfNode) };
+    });
+  });
+  return found.state === 'pending' ? PENDING : yield* buildSnapshot(found.value.proxy, [], { ...reads, config: found.value.config });
 }
 
 /** A program without a registered proxy gets the central configuration that a sidecar with these upstreams would get. */

@@ -31,14 +31,15 @@ export function* readUpstreams(wanted: readonly WantedUpstream[], reads: Upstrea
   const mirrors: WantedUpstream[] = [];
   for (const upstream of wanted) {
     yield;
-    const result = upstream.Backend === undefined ? readUpstream(upstream, reads) : readBackend(upstream, upstream.Backend, reads);
+    const id = upstreamId(upstream);
+    // Each build of a gateway has its own omissions, so nothing is reused that would have to report one.
+    const result = reads.reuse(id, [upstream, reads.trustDomain, reads.config, reads.omissions], () =>
+      upstream.Backend === undefined ? readUpstream(upstream, reads) : readBackend(upstream, upstream.Backend, reads),
+    );
     const Name = upstream.Config['mirror_service'] ?? valueOr(result, undefined)?.Chain.ServiceMeta?.['lictor-mirror-service'];
     const mirror = typeof Name === 'string' && Name !== '' ? { ...upstream, Name, IsQuery: false, Config: {} } : undefined;
     if (mirror !== undefined) mirrors.push(mirror);
-    upstreams.set(
-      upstreamId(upstream),
-      mirror === undefined ? result : mapReady(result, (snapshot) => ({ ...snapshot, Mirror: upstreamId(mirror) })),
-    );
+    upstreams.set(id, mirror === undefined ? result : mapReady(result, (snapshot) => ({ ...snapshot, Mirror: upstreamId(mirror) })));
   }
   for (const mirror of mirrors) if (!upstreams.has(upstreamId(mirror))) upstreams.set(upstreamId(mirror), readUpstream(mirror, reads));
   return upstreams;

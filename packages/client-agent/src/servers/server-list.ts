@@ -1,4 +1,3 @@
-import { randomInteger, shuffle } from '@lictor/base';
 import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 
 /** A server of this datacenter that the agent has found. */
@@ -22,6 +21,8 @@ export interface ServerListDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly source: ServerSource;
+  /** Is called every few minutes with the server that should have all of this agent's subscriptions. */
+  readonly onRebalance?: (first: KnownServer) => void;
 }
 
 /**
@@ -32,12 +33,13 @@ const STAY_SPREAD_MS = 60_000;
 const MOVES_PER_SECOND = 64;
 
 /**
- * The servers in the order in which this agent calls them. Each agent has another order and changes it from time to time, so that the load
- * is spread over all servers, also over new ones.
+ * The servers in the order in which this agent calls them. Each agent gives them random ranks, so that the load is spread over all servers, also
+ * over new ones. It returns to that order from time to time, and so moves its subscriptions only after a server has come, gone or failed.
  */
 export class ServerList {
   readonly #deps: ServerListDeps;
   readonly #listeners = new Set<() => void>();
+  #ranks = new Map<string, number>();
   #servers: KnownServer[] = [];
   #timer: Timer | undefined;
   #unsubscribe = (): void => undefined;
@@ -90,11 +92,15 @@ export class ServerList {
     const known = new Set(kept.map(({ address }) => address));
     const arrived = [...current.values()].filter(({ address }) => !known.has(address));
     this.#servers = kept;
-    // New servers get a random position: at the end, many agents would all keep the server that was found first.
-    for (const server of arrived) this.#servers.splice(randomInteger(this.#deps.random, this.#servers.length + 1), 0, server);
+    this.#ranks = new Map(current.keys().map((address) => [address, this.#ranks.get(address) ?? this.#deps.random.float()]));
+    for (const server of arrived) kept.splice(kept.filter((other) => this.#compare(other, server) < 0).length, 0, server);
     if (arrived.length === 0) return;
     for (const { name, address } of arrived) this.#deps.logger.info('adding server', { server: name, address });
     for (const listener of this.#listeners) listener();
+  }
+
+  #compare(left: KnownServer, right: KnownServer): number {
+    return this.#ranks.get(left.address)! - this.#ranks.get(right.address)!;
   }
 
   #schedule(): void {
@@ -102,7 +108,8 @@ export class ServerList {
     const spread = MIN_STAY_MS + random.float() * STAY_SPREAD_MS;
     const perServerMs = (source.clusterSize() / (MOVES_PER_SECOND * Math.max(1, this.size))) * 1000;
     this.#timer = clock.setTimer(Math.max(spread, perServerMs), () => {
-      shuffle(this.#servers, random);
+      const [first] = this.#servers.sort((left, right) => this.#compare(left, right));
+      if (first !== undefined) this.#deps.onRebalance?.(first);
       this.#schedule();
     });
   }

@@ -241,9 +241,10 @@ describe('the list of servers', () => {
     for (const name of ['a', 'b', 'c']) expect(firsts.filter((first) => first === name).length).toBeGreaterThan(10);
   });
 
-  it('changes after two to three minutes, later in large clusters', async () => {
+  it('returns to its order after two to three minutes, later in large clusters', async () => {
     const movedAtMs = async (clusterSize: number): Promise<number> => {
       const world = new World(['a', 'b', 'c', 'd', 'e'], 3, clusterSize);
+      world.list.demote(world.list.first!);
       const before = world.list
         .all()
         .map(({ name }) => name)
@@ -264,6 +265,19 @@ describe('the list of servers', () => {
     expect(small).toBeGreaterThanOrEqual(120_000);
     expect(small).toBeLessThanOrEqual(181_000);
     expect(await movedAtMs(320_000)).toBeGreaterThanOrEqual(1_000_000);
+  });
+
+  it('moves only the share of the agents that a new server should get', async () => {
+    const moves: string[] = [];
+    for (let seed = 1; seed <= 400; seed++) {
+      const world = new World(['a', 'b', 'c'], seed);
+      const before = world.list.first?.name;
+      world.find('a', 'b', 'c', 'new');
+      await world.clock.advance(600_000);
+      if (world.list.first?.name !== before) moves.push(world.list.first!.name);
+    }
+    expect(new Set(moves)).toEqual(new Set(['new']));
+    expect(Math.abs(moves.length - 100)).toBeLessThan(30);
   });
 
   it('follows changes of the servers, and keeps its order', () => {

@@ -1,16 +1,16 @@
-import type { AgentCache, EffectiveService, TokenRights } from '@lictor/api';
+import type { EffectiveService, TokenRights } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh/internal';
 import type { Clock, NodeService, Secret } from '@lictor/protocol';
 import type { ResolvedServiceConfig } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
-import { watchReads } from '../cache/index.ts';
+import { type Cache, watchReads } from '../cache/index.ts';
 import { hashService } from './service-hash.ts';
 import type { LocalState } from '../local/state.ts';
 
 export interface EffectiveDeps {
   readonly state: LocalState;
-  readonly cache: AgentCache;
+  readonly cache: Pick<Cache, 'get' | 'listen'>;
   readonly permissions: TokenRights | undefined;
   readonly tokens: Pick<AgentTokenStore, 'forAgent'>;
   readonly clock: Clock;

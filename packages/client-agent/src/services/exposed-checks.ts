@@ -1,10 +1,9 @@
-import type { AgentCache } from '@lictor/api';
 import type { RuntimeConfig } from '@lictor/config';
 import { mergeServiceConfig } from '@lictor/mesh/internal';
 import type { Logger, NodeService } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
-import { type WatchedRead, watchReads } from '../cache/index.ts';
+import { type Cache, type WatchedRead, watchReads } from '../cache/index.ts';
 import { checkedPathOf } from '../checks/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import type { CheckRecord, LocalState, ServiceRecord } from '../local/state.ts';
@@ -13,7 +12,7 @@ import { centralConfigRequest } from './effective.ts';
 export interface ExposedChecksDeps {
   readonly state: LocalState;
   readonly store: Pick<LocalStore, 'loadExposedPorts' | 'saveExposedPorts'>;
-  readonly cache: Pick<AgentCache, 'watch'>;
+  readonly cache: Pick<Cache, 'listen'>;
   readonly tokens: Pick<AgentTokenStore, 'forRegistration'>;
   readonly logger: Logger;
   readonly config: () => RuntimeConfig;

@@ -29,6 +29,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
       limits: { handshakeTimeoutMs: limits.rpcHandshakeTimeoutMs, maxConnectionsPerClient: limits.rpcMaxConnectionsPerClient },
     },
     isBootstrap: devMode || config.bootstrap,
+    ...(isReadReplica(raw, config, warnings) && { isReadReplica: true }),
     raftTiming: devMode ? DEV_RAFT_TIMING : raftTiming(raw.integer('performance.raft_multiplier')),
     snapshotThreshold: raw.integer('raft_snapshot_threshold'),
     snapshotIntervalMs: raw.durationMs('raft_snapshot_interval'),
@@ -53,6 +54,13 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
     coordinatePeriodMs: devMode ? DEV_COORDINATE_PERIOD_MS : COORDINATE_PERIOD_MS,
     requestLimits: readRequestLimits(raw, warnings),
   };
+}
+
+function isReadReplica(raw: RawReader, { server, devMode, bootstrap, bootstrapExpect }: CommonSettings, warnings: string[]): boolean {
+  if (!raw.boolean('read_replica') && !raw.boolean('non_voting_server')) return false;
+  const onlyJoins = server && !devMode && !bootstrap && bootstrapExpect === 0;
+  if (!onlyJoins) warnings.push('read_replica has no effect: it needs a server without bootstrap and bootstrap_expect');
+  return onlyJoins;
 }
 
 function readRequestLimits(raw: RawReader, warnings: string[]): RequestLimits {

@@ -134,7 +134,7 @@ export const listenerOptions = [
     }),
   ),
   option('xds.update_max_per_second', 'float', 'Build at most this many proxy configurations per second; 0 means no limit.', {
-    default: 250,
+    default: 0,
     reloads: ['xdsUpdatesPerSecond'],
   }),
   option(

@@ -124,8 +124,7 @@ class TextReader {
 
   #keep(option: Option, decoded: unknown, path: readonly string[]): void {
     if (option.status === 'enterprise') {
-      if (!isEmpty(decoded))
-        this.warnings.push(`"${enterpriseName(option.key)}" is a Consul Enterprise configuration and will have no effect`);
+      if (!isEmpty(decoded)) this.warnings.push(`"${option.key}" is a Consul Enterprise configuration and will have no effect`);
       return;
     }
     const key = PLURAL[option.key] ?? option.key;
@@ -175,10 +174,6 @@ class TextReader {
 
 /** A text with more errors is probably no configuration, so spelling hints would not help. */
 const MAX_HINTS = 20;
-
-function enterpriseName(key: string): string {
-  return key === 'read_replica' || key === 'non_voting_server' ? 'read_replica (or the deprecated non_voting_server)' : key;
-}
 
 function isEmpty(value: unknown): boolean {
   if (value === '' || value === null) return true;

@@ -1,4 +1,5 @@
-import { findCaProblem, memoised } from '@lictor/mesh/internal';
+import { memoised } from '@lictor/base';
+import { findCaProblem } from '@lictor/mesh/internal';
 import type { ConfigMap } from '../api/resources.ts';
 import { isProblem, Problem } from './conditions.ts';
 import type { Reference } from './objects.ts';

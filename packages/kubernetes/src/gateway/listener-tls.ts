@@ -1,5 +1,5 @@
+import { memoised } from '@lictor/base';
 import { parseConfigEntry } from '@lictor/mesh';
-import { memoised } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol';
 import type { KubeSecret } from '../api/resources.ts';
 import { type CaBundle, resolveCas } from './ca-certificates.ts';

@@ -11,7 +11,7 @@ import {
   sleep,
   type Timer,
 } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
+import type { ReadReply, Subscription } from '@lictor/protocol/internal';
 import { LRUCache } from 'lru-cache';
 import { tokenNotFound } from './denial.ts';
 import { aclOutage } from './outage.ts';
@@ -33,10 +33,13 @@ export interface RemoteTokensDeps {
 type Reply = ReadReply<ResolvedToken | null>;
 
 const MIN_TTL_MS = 2000;
+/** A subscription to a server that has fallen silent, or has lost its leader, ends within this time. */
+const SILENCE_NOTICED_MS = 30_000;
 const FETCH_TIMEOUT_MS = 10_000;
 const RETRY_MS = 1000;
 /** A token is dropped this long after its last use, like the entries of the agent's cache. */
 const IDLE_MS = 72 * 3_600_000;
+const IDLE_CHECK_MS = 3_600_000;
 
 /** The token that `down_policy = "allow"` substitutes for every token. Like a default policy, it never allows `acl`. */
 const ALLOWED_WHILE_DOWN: ResolvedToken = {
@@ -62,6 +65,8 @@ class Entry {
   wasUsed = true;
   usedAtMs = 0;
   timers: Timer[] = [];
+  /** Present while a subscription keeps the value current. */
+  unsubscribe: (() => void) | undefined;
 
   constructor(token: Secret) {
     this.token = token;
@@ -71,7 +76,7 @@ class Entry {
 /**
  * A cache of tokens that other servers store: an agent caches those of its servers, and a secondary datacenter those of the primary.
  *
- * 1. A blocking query keeps each token current, so a change or a deletion arrives at once and not after a TTL.
+ * 1. A subscription or a blocking query keeps each token current, so a change or a deletion arrives at once and not after a TTL.
  * 2. The absence of a token is never cached, so a new token works at once.
  * 3. When the servers cannot be reached, a token stays valid until `token_ttl` after their last answer. Then `down_policy` decides.
  * 4. A token ends at its expiration time, even while the servers cannot be reached.
@@ -199,10 +204,24 @@ export class RemoteTokens {
     };
     if (entry.isDown) await sleep(clock, RETRY_MS, signal).catch(() => undefined);
     for await (const { answer } of followQuery(query, clock, signal)) {
-      if (signal.aborted) return;
+      if (signal.aborted) return answer.updates?.cancel();
       this.#accept(entry, answer);
+      if (answer.updates !== undefined) await this.#followUpdates(entry, answer.updates);
       this.#dropIfIdle(entry);
     }
+  }
+
+  /** Resolves when the subscription has ended, which it also does when it is time to look whether the token is idle. */
+  async #followUpdates(entry: Entry, updates: Subscription): Promise<void> {
+    if (entry.dropped.signal.aborted) return updates.cancel();
+    const { promise, resolve: onEnd } = Promise.withResolvers<void>();
+    const timer = this.#deps.clock.setTimer(IDLE_CHECK_MS, onEnd);
+    entry.unsubscribe = onEnd;
+    updates.follow({ onUpdate: (reply) => this.#accept(entry, reply as Reply), onEnd });
+    await promise;
+    timer.cancel();
+    updates.cancel();
+    entry.unsubscribe = undefined;
   }
 
   /** Asks the servers once. A blocking query ends well before `token_ttl`, so that a silent server is noticed in time. */
@@ -213,7 +232,9 @@ export class RemoteTokens {
     const timer = this.#deps.clock.setTimer(2 * maxWaitMs + FETCH_TIMEOUT_MS, end);
     dropped?.addEventListener('abort', end);
     try {
-      return await this.#deps.resolve({ token, query: { minIndex, maxWaitMs }, signal: ended.signal });
+      // A policy that does not extend the cache has to know the time of the last contact exactly.
+      const wantsUpdates = dropped !== undefined && this.#extendsCache && this.#ttlMs >= SILENCE_NOTICED_MS;
+      return await this.#deps.resolve({ token, query: { minIndex, maxWaitMs }, signal: ended.signal, wantsUpdates });
     } catch (thrown) {
       throw ended.signal.aborted ? new LictorError('deadline-exceeded', 'timed out resolving the ACL token') : thrown;
     } finally {
@@ -233,6 +254,7 @@ export class RemoteTokens {
     entry.isDown = false;
     for (const timer of entry.timers) timer.cancel();
     const turnStale = (): void => {
+      if (entry.unsubscribe !== undefined) return;
       entry.isStale = true;
       notify(entry);
     };
@@ -261,6 +283,7 @@ export class RemoteTokens {
     this.#entries.delete(entry.token.reveal());
     this.#evictable.delete(entry.token.reveal());
     entry.dropped.abort();
+    entry.unsubscribe?.();
     for (const timer of entry.timers) timer.cancel();
     notify(entry);
   }

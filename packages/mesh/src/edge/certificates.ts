@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
+import { memoised } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import type { EdgeCertificate } from '@lictor/protocol/internal';
 import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
-import { decodeCertificate, memoised } from './entries.ts';
+import { decodeCertificate } from './entries.ts';
 
 export const LEAF: EdgeCertificate = { Name: '', ServerNames: [], Source: { Kind: 'leaf' } };
 

@@ -1,3 +1,4 @@
+import { memoised } from '@lictor/base';
 import { type ConfigEntry, type ConfigEntryKind, decode, type schema } from '@lictor/protocol';
 import { upstreamId } from '@lictor/protocol/internal';
 import { apiGatewaySchema } from '../config-entry/kinds/api-gateway.ts';
@@ -25,19 +26,7 @@ export function edgeUpstreamId(service: string): string {
   return upstreamId({ Name: service, Datacenter: '', IsQuery: false });
 }
 
-/**
- * Caches a function's results by the identity of its argument. Stored entries are immutable, so a write of one route does not repeat the
- * work for all others.
- */
-export function memoised<Key extends object, Value extends object>(compute: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, Value>();
-  return (key) => {
-    let value = known.get(key);
-    if (value === undefined) known.set(key, (value = compute(key)));
-    return value;
-  };
-}
-
+/** Stored entries are immutable, so a write of one route does not repeat the work for all others. */
 function decoderOf<T extends object>(as: schema.Schema<T>): (entry: ConfigEntry) => T {
   return memoised((entry) => decode(as, entry));
 }

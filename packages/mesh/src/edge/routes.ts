@@ -1,4 +1,4 @@
-import { mapInSteps, type Steps } from '@lictor/base';
+import { mapInSteps, memoised, type Steps } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
@@ -7,7 +7,7 @@ import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
 import { type ConfigEntryLookup, protocolOf, readEntry } from '../discovery-chain/entries.ts';
 import { composeRoute } from './compose.ts';
 import { type Condition, falseCondition, trueCondition } from './conditions.ts';
-import { decodeHttpRoute, decodeTcpRoute, type EdgeEntries, memoised } from './entries.ts';
+import { decodeHttpRoute, decodeTcpRoute, type EdgeEntries } from './entries.ts';
 import { findUnsupported, type RankedRule, rankedRulesOf } from './http-rules.ts';
 
 /** An http-route or a tcp-route. */

@@ -9,6 +9,7 @@ import {
   nullable,
   object,
   oneOf,
+  optional,
   partial,
   record,
   string,
@@ -68,8 +69,10 @@ export interface RaftStats {
   /** The time since the last contact with the leader; 0 on the leader, undefined for never. */
   readonly lastContactMs: number | undefined;
   readonly numPeers: number;
-  /** Whether the server knows a leader, has a vote and is not far behind. Only `Status.RaftStats` sets it. */
+  /** Whether the server knows a leader, has a vote unless it is a read replica, and is not far behind. Only `Status.RaftStats` sets it. */
   readonly isReady?: boolean;
+  /** Whether the server asks not to get a vote. */
+  readonly isReadReplica?: boolean;
   /** The code of the system's error, such as `ENOSPC`, while the server cannot write its log. */
   readonly logFault?: string;
   /** The free space on the disk of the log. It is absent when that is unknown. */
@@ -96,6 +99,7 @@ const autopilotServer = object({
   /** `none` when the server is not in Raft yet. */
   Status: oneOf('leader', 'voter', 'non-voter', 'none'),
   Meta: nullable(record(string())),
+  ReadReplica: optional(boolean()),
 });
 export type AutopilotServer = Immutable<Infer<typeof autopilotServer>>;
 

@@ -38,4 +38,6 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /** Asks for the `validity` of a read that does not block. Default: false. */
   readonly wantsValidity?: boolean;
+  /** Asks for the `updates` of a read. A server that offers them answers at once, and any other blocks as `query` says. Default: false. */
+  readonly wantsUpdates?: boolean;
 }

@@ -24,10 +24,27 @@ export interface ReadReply<Value> {
   readonly value: Value;
   /** Present when the caller has asked for it with `wantsValidity`, and a server in the same process can vouch for the answer. */
   readonly validity?: Validity;
+  /** Present when the caller has asked for it with `wantsUpdates`, and the server offers it. The caller has to `follow` or `cancel` it. */
+  readonly updates?: Subscription;
+}
+
+/** The later answers to a read. Each is made with the permissions that the token has then, and their indexes never go back. */
+export interface Subscription {
+  /** Starts the delivery. The subscriber may be called before this returns. */
+  follow(subscriber: Subscriber): void;
+  cancel(): void;
+}
+
+export interface Subscriber {
+  onUpdate(reply: ReadReply<unknown>): void;
+  /** Is called when the server cannot go on. The subscriber then repeats its read, which finds another server or fails with the reason. */
+  onEnd(): void;
 }
 
 /** Lets the holder of an answer use it in place of the same read, for as long as that read would get the same answer. */
 export interface Validity {
+  /** Whether the answer can pass only in `confirm`, because each use needs a word from another server. */
+  readonly needsConfirmation?: boolean;
   /**
    * Whether the state that was read, the caller's permissions and the server's right to answer are unchanged. The server's metrics count
    * each `true` as a read, unless `isCounted` is false. After a `false` the holder drops the answer.

@@ -10,7 +10,7 @@ export const REMOVED_HOLD_MS = 60_000;
  * The changes that the leader has to make to Raft's membership, in order.
  *
  * 1. Removals come before additions, because an address belongs to one server at a time.
- * 2. New servers are added without a vote, and promoted once they have been healthy for `ServerStabilizationTime`.
+ * 2. New servers are added without a vote, and promoted once they have been healthy for `ServerStabilizationTime`. Read replicas are not.
  */
 export function decideChanges(assessment: Assessment): readonly Change[] {
   const gone = decideRemovals(assessment);
@@ -47,6 +47,7 @@ function isHeld(id: string, { removedAtMs, nowMs }: Assessment): boolean {
 function promotions({ tracked, config, nowMs, watchingSinceMs }: Assessment): readonly Change[] {
   const stabilizationMs = nowMs - watchingSinceMs > config.ServerStabilizationTime * 1.1 ? config.ServerStabilizationTime : 0;
   return tracked
+    .filter(({ stats }) => stats?.isReadReplica !== true)
     .filter(({ role, isHealthy, stableSinceMs }) => role === 'non-voter' && isHealthy && nowMs - stableSinceMs >= stabilizationMs)
     .map(({ id, name, address }) => ({ kind: 'promote', id, name, address }));
 }

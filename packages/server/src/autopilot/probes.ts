@@ -117,7 +117,7 @@ function deadline(clock: Clock, signal: AbortSignal): { readonly expired: AbortS
 /** Checks the status that another server has sent. @throws LictorError `invalid-argument` */
 export function parseRaftStats(value: unknown): RaftStats {
   const fields = isObject(value) ? value : {};
-  const { id, state, lastContactMs, logFault, freeDiskBytes, isOutOfMemory } = fields;
+  const { id, state, lastContactMs, logFault, freeDiskBytes, isOutOfMemory, isReadReplica } = fields;
   if (typeof id !== 'string') throw unreadable('id');
   if (!isState(state)) throw unreadable('state');
   const count = (name: string): number => {
@@ -141,6 +141,7 @@ export function parseRaftStats(value: unknown): RaftStats {
     ...(typeof logFault === 'string' && { logFault }),
     ...(typeof freeDiskBytes === 'number' && { freeDiskBytes }),
     ...(isOutOfMemory === true && { isOutOfMemory }),
+    ...(isReadReplica === true && { isReadReplica }),
   };
 }
 

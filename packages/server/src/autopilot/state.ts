@@ -40,5 +40,6 @@ function toServer(server: TrackedServer): AutopilotServer {
     StableSince: server.stableSinceWallMs,
     Status: server.role,
     Meta: server.meta,
+    ...(server.stats?.isReadReplica === true && !isVoter(server) && { ReadReplica: true }),
   };
 }

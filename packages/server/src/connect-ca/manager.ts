@@ -1,10 +1,10 @@
-import { type Backoff, backoffMs, doneWithin, oneAtATime } from '@lictor/base';
+import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import type { IngressPlace } from '@lictor/mesh/internal';
 import { parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
 import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
 import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Timer } from '@lictor/protocol';
-import { sameContent, sameValue } from '../fsm/catalog/same-content.ts';
+import { sameContent } from '../fsm/catalog/same-content.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import { noLeader } from '../consensus/errors.ts';

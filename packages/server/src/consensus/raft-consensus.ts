@@ -62,6 +62,8 @@ export interface RaftConsensusConfig extends SnapshotLimits {
   readonly rpcAddress: string;
   /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter. Default: true. */
   readonly isBootstrap: boolean;
+  /** Whether this server asks the leader not to give it a vote (`read_replica`). Default: false. */
+  readonly isReadReplica?: boolean;
   /**
    * Raft's heartbeat interval, election timeout and lease, in ms. Default: `raftTiming(5)` of `@lictor/protocol`, for Consul's
    * `raft_multiplier`.
@@ -318,8 +320,14 @@ export class RaftConsensus implements Consensus {
 
   stats(): RaftStats {
     const { logFault } = this;
+    const { isReadReplica } = this.#config;
     const stats = statsOf(this.#config.nodeId, this.#started?.status());
-    return { ...stats, ...this.#deps.resources?.stats(), ...(logFault !== undefined && { logFault }) };
+    return {
+      ...stats,
+      ...this.#deps.resources?.stats(),
+      ...(logFault !== undefined && { logFault }),
+      ...(isReadReplica && { isReadReplica }),
+    };
   }
 
   onLeadershipChange(listener: (isLeader: boolean) => void): () => void {

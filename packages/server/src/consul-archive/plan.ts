@@ -1,6 +1,5 @@
-import type { Parts } from '@lictor/base';
+import { type Parts, sameValue } from '@lictor/base';
 import type { RaftIndex } from '@lictor/protocol';
-import { sameValue } from '../fsm/catalog/same-content.ts';
 import { type DecodedSnapshot, decodeStream } from '../fsm/snapshot/index.ts';
 import { StateStore } from '../state/store.ts';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';

@@ -48,6 +48,8 @@ export interface ForwarderDeps {
   readonly metrics: Metrics;
   readonly consensus: Consensus;
   readonly local: ServerRpc;
+  /** Whether `local` can answer a call although this server does not lead. Default: never. */
+  readonly readsAsFollower?: (method: string, options: CallOptions) => boolean;
   readonly remote: RemoteCalls;
   readonly datacenters: Pick<DatacenterCalls, 'call'>;
   /** The addresses of the other living servers, for the time in which a failed log keeps this one from knowing the leader. */
@@ -133,7 +135,7 @@ export class Forwarder implements ServerRpc {
     options: CallOptions,
   ): Promise<RpcReply<M>> {
     this.#deps.metrics.incrCounter('rpc.cross-dc');
-    return this.#deps.datacenters.call(datacenter, method, request, options) as Promise<RpcReply<M>>;
+    return this.#deps.datacenters.call(datacenter, method, request, withoutUpdates(options)) as Promise<RpcReply<M>>;
   }
 
   /** Whether this server's own state may answer a stale read. */
@@ -157,21 +159,22 @@ export class Forwarder implements ServerRpc {
   }
 
   async #forward<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
-    const { clock, random, consensus, metrics, logger } = this.#deps;
+    const { clock, random, consensus, metrics, logger, readsAsFollower } = this.#deps;
     const budget = new RetryBudget(clock, this.#config, options.query);
     let refusals = 0;
     for (;;) {
       let failure: LictorError | undefined;
       const attempt = budget.attempt(options);
       try {
-        if (consensus.isLeader) return await this.#deps.local.call(method, request, attempt);
+        if (consensus.isLeader || readsAsFollower?.(method, options) === true) return await this.#deps.local.call(method, request, attempt);
         const { leaderAddress: address, leaderId } = consensus;
         // A server that has just won an election does not lead until it has applied the log: it must not call itself.
         if (address !== '' && leaderId !== this.#config.nodeId) {
           metrics.incrCounter('rpc.forward');
-          return (await this.#deps.remote.call(address, method, request, attempt)) as RpcReply<M>;
+          return (await this.#deps.remote.call(address, method, request, withoutUpdates(attempt))) as RpcReply<M>;
         }
-        if (consensus.logFault !== undefined || consensus.isOutdated === true) return await this.#askOthers(method, request, attempt);
+        if (consensus.logFault !== undefined || consensus.isOutdated === true)
+          return await this.#askOthers(method, request, withoutUpdates(attempt));
       } catch (thrown) {
         failure = LictorError.from(thrown);
         if (!mayRepeat(failure, METHODS[method].isRepeatable)) throw failure;
@@ -213,6 +216,11 @@ function withoutStale(options: CallOptions): CallOptions {
   if (options.query?.consistency !== 'stale') return options;
   const { consistency: _consistency, maxStaleMs: _maxStaleMs, ...query } = options.query;
   return { ...options, query };
+}
+
+/** A subscription would stay on the other server for good, while a blocking query comes back to this one. */
+function withoutUpdates(options: CallOptions): CallOptions {
+  return options.wantsUpdates === true ? { ...options, wantsUpdates: false } : options;
 }
 
 function isNoLeader(thrown: unknown): boolean {

@@ -1,8 +1,8 @@
+import { sameValue } from '@lictor/base';
 import type { HealthCheck, Member, Node, NodeService } from '@lictor/protocol';
 import { describeDiskFault, hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
 import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
-import { sameValue } from '../fsm/catalog/same-content.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type DeregisterBody, type RegisterBody } from '../fsm/commands/catalog.ts';
 import { checkKey, checksTable } from '../state/tables/checks.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';

@@ -33,6 +33,7 @@ export function serfHealth(node: string, status: keyof typeof OUTPUTS, output: s
 
 /** The instance of the `consul` service that represents a server. */
 export function consulService(member: Member): NodeService {
+  const isReplica = String(member.tags['read_replica'] === '1');
   const grpcPort = portOfMember(member, 'grpc_port');
   const grpcTlsPort = portOfMember(member, 'grpc_tls_port');
   return {
@@ -45,9 +46,9 @@ export function consulService(member: Member): NodeService {
     Meta: {
       ...(grpcPort > 0 ? { grpc_port: String(grpcPort) } : {}),
       ...(grpcTlsPort > 0 ? { grpc_tls_port: String(grpcTlsPort) } : {}),
-      non_voter: 'false',
+      non_voter: isReplica,
       raft_version: '3',
-      read_replica: 'false',
+      read_replica: isReplica,
       serf_protocol_current: '2',
       serf_protocol_max: '5',
       serf_protocol_min: '1',

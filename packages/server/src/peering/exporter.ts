@@ -1,7 +1,7 @@
+import { sameValue } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type CheckServiceNode, sleep } from '@lictor/protocol';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
-import { sameValue } from '../fsm/catalog/same-content.ts';
 import { exportedTo, findExports } from '../queries/exports.ts';
 import { findAnnouncedAddresses } from '../queries/peering-addresses.ts';
 import type { PeeringRow } from '../state/tables/peerings.ts';

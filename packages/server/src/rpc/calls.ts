@@ -10,6 +10,7 @@ import { Dispatcher } from './dispatcher.ts';
 import { type AutoConfigAuthorization, IntroTokenAuthorizer } from './endpoints/auto-config/authorizer.ts';
 import { createEndpoints, type EndpointServices } from './endpoints/index.ts';
 import { withQueryMetrics } from './query-metrics.ts';
+import { ReadIndex } from './read-index.ts';
 import { NO_REQUEST_LIMITS, RequestLimiter } from './request-limiter.ts';
 import type { TokenResolver } from './tokens.ts';
 
@@ -81,6 +82,7 @@ export interface Calls {
   /** The forwarder as agents reach it, within the request limits. */
   readonly forAgents: ServerRpc;
   readonly limiter: RequestLimiter;
+  readonly readIndex: ReadIndex;
 }
 
 /** Creates the dispatcher and the forwarder, which answer the calls of servers and agents. */
@@ -112,12 +114,28 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
       verifiesServerHostname: admission?.verifiesServerHostname ?? false,
     },
   });
-  const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, { ...deps, logger });
+  const { acl } = config;
+  const settings = [
+    acl?.defaultPolicy,
+    acl?.isLogOnly,
+    acl?.hasKeyListPolicy,
+    config.defaultIntentionPolicy,
+    deps.connectCa !== null,
+    config.domain,
+    config.altDomain,
+  ];
+  const readIndex = new ReadIndex({ nodeId, settings: settings.join() }, deps);
+  const dispatcher = new Dispatcher({ datacenter, defaultWaitMs, maxWaitMs, hasAcls: Boolean(config.acl) }, endpoints, {
+    ...deps,
+    logger,
+    readIndex,
+  });
   const local = withQueryMetrics(dispatcher, deps);
-  const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local, remote, datacenters });
+  const readsAsFollower = dispatcher.readsAsFollower.bind(dispatcher);
+  const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local, readsAsFollower, remote, datacenters });
   const forwarder = config.acl ? withPrimaryTokenReads(routed, config.acl, datacenter) : routed;
   const limiter = new RequestLimiter(config.requestLimits ?? NO_REQUEST_LIMITS, { ...deps, logger: deps.logger.named('rpc-rate-limit') });
   const entryTo = (server: ServerRpc): ServerRpc => limiter.guard(withCallTimes(server, datacenter, deps));
   const validate = async (): Promise<void> => introTokens?.validate();
-  return { dispatcher, forwarder, limiter, validate, forServers: entryTo(local), forAgents: entryTo(forwarder) };
+  return { dispatcher, forwarder, limiter, readIndex, validate, forServers: entryTo(local), forAgents: entryTo(forwarder) };
 }

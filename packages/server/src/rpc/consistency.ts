@@ -5,6 +5,7 @@ import { logFailed, noLeader } from '../consensus/errors.ts';
 import { isRecentEnough } from '../consensus/staleness.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
+import type { ReadIndex } from './read-index.ts';
 
 export interface ConsistencyGateDeps {
   readonly clock: Clock;
@@ -12,6 +13,8 @@ export interface ConsistencyGateDeps {
   readonly metrics: Metrics;
   readonly store: StateStore;
   readonly consensus: Consensus;
+  /** Default: only the leader passes with the default consistency. */
+  readonly readIndex?: ReadIndex | undefined;
 }
 
 /**
@@ -51,14 +54,14 @@ export class ConsistencyGate {
 
   /** Confirms the requested consistency, without waiting for an applied index. @throws LictorError */
   async confirm(query: QueryOptions): Promise<void> {
-    const { consensus, metrics } = this.#deps;
+    const { consensus, metrics, readIndex } = this.#deps;
     if (query.consistency === 'consistent') {
       metrics.incrCounter('rpc.consistentRead');
       await consensus.barrier();
     } else if (query.consistency === 'stale') {
       this.#checkAge(query);
     } else if (!consensus.mayAnswerReads) {
-      await consensus.leaseBarrier();
+      await (readIndex?.isUsable === true ? readIndex.wait() : consensus.leaseBarrier());
     }
   }
 

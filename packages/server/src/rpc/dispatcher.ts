@@ -14,15 +14,17 @@ import {
   type RpcRequest,
   type Secret,
   type ServerRpc,
+  type Timer,
 } from '@lictor/protocol';
 import { assert, type ReadReply, type WaitLimits } from '@lictor/protocol/internal';
-import { logFailed } from '../consensus/errors.ts';
+import { logFailed, noLeader } from '../consensus/errors.ts';
 import type { Applied, Consensus } from '../consensus/types.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { ConsistencyGate } from './consistency.ts';
 import { type AsyncRead, requireWellFormed, collectMethods, enforceAclRule, type Method, type Write } from './method.ts';
+import type { ReadIndex } from './read-index.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
 import { resolveAuthorizer, type TokenResolver } from './tokens.ts';
 import type { AsyncReadContext, EndpointTable } from './types.ts';
@@ -40,8 +42,12 @@ export interface DispatcherDeps {
   readonly store: StateStore;
   readonly consensus: Consensus;
   readonly tokens: TokenResolver;
+  /** Default: only the leader answers default reads. */
+  readonly readIndex?: ReadIndex | undefined;
 }
 
+/** How long watches stay on a server that knows no leader. An ordinary election is over sooner, and so interrupts none. */
+const LEADERLESS_MS = 3000;
 const NO_OPTIONS: CallOptions = {};
 const NO_QUERY: QueryOptions = {};
 
@@ -50,22 +56,29 @@ export class Dispatcher implements ServerRpc {
   readonly #config: DispatcherConfig;
   readonly #deps: DispatcherDeps;
   readonly #methods: ReadonlyMap<string, Method>;
+  /** The gate of the reads that are functions of the state. */
+  readonly #stateGate: ConsistencyGate;
+  /** The gate of all other calls, which may need what only the leader has in memory. */
   readonly #gate: ConsistencyGate;
   readonly #stateReads: StateReads;
+  #leaderless: Timer | undefined;
+  #isClosed = false;
 
   constructor(config: DispatcherConfig, endpoints: EndpointTable, deps: DispatcherDeps) {
     this.#config = config;
     this.#deps = deps;
     this.#methods = collectMethods(endpoints);
-    this.#gate = new ConsistencyGate(config, deps);
-    this.#stateReads = new StateReads(config.datacenter, { ...deps, gate: this.#gate });
-    deps.consensus.onLeaderChange(() => {
-      if (deps.consensus.isOutdated !== true) return;
-      // Blocked queries would wait for changes that no longer arrive.
-      const error = logFailed(deps.consensus.logFault);
-      this.#stateReads.interrupt(error);
-      this.#gate.close(error);
-    });
+    this.#stateGate = new ConsistencyGate(config, deps);
+    this.#gate = new ConsistencyGate(config, { ...deps, readIndex: undefined });
+    this.#stateReads = new StateReads(config.datacenter, { ...deps, gate: this.#stateGate });
+    deps.consensus.onLeaderChange(() => this.#leaderChanged());
+  }
+
+  /** Whether this server is a follower that can answer the call with the default consistency. */
+  readsAsFollower(name: string, { query }: CallOptions): boolean {
+    const method = this.#methods.get(name);
+    const isStateRead = method?.endpoint.kind === 'read' && method.rules.runsOn === 'consistent-read';
+    return isStateRead && (query?.consistency ?? 'default') === 'default' && this.#deps.readIndex?.isUsable === true;
   }
 
   call<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions = NO_OPTIONS): Promise<RpcReply<M>> {
@@ -78,8 +91,25 @@ export class Dispatcher implements ServerRpc {
 
   /** Fails all waiting calls with `error`. */
   close(error: LictorError): void {
+    this.#isClosed = true;
+    this.#leaderless?.cancel();
     this.#stateReads.close(error);
-    this.#gate.close(error);
+    for (const gate of [this.#gate, this.#stateGate]) gate.close(error);
+  }
+
+  /** Ends the waits for changes that no longer arrive here, so that their callers go to another server. */
+  #leaderChanged(): void {
+    const { clock, consensus } = this.#deps;
+    if (consensus.leaderAddress !== '' || this.#isClosed) {
+      this.#leaderless?.cancel();
+      this.#leaderless = undefined;
+    } else {
+      this.#leaderless ??= clock.setTimer(LEADERLESS_MS, () => this.#stateReads.interruptUnlessStale(noLeader()));
+    }
+    if (consensus.isOutdated !== true) return;
+    const error = logFailed(consensus.logFault);
+    this.#stateReads.interrupt(error);
+    for (const gate of [this.#gate, this.#stateGate]) gate.close(error);
   }
 
   #call(name: string, request: unknown, options: CallOptions): Promise<unknown> {
@@ -106,6 +136,7 @@ export class Dispatcher implements ServerRpc {
           query,
           signal,
           wantsValidity: options.wantsValidity === true,
+          wantsUpdates: options.wantsUpdates === true,
         });
       case 'async-read':
         return this.#readAsync(method, endpoint.run, request, caller, options);
@@ -116,7 +147,7 @@ export class Dispatcher implements ServerRpc {
 
   #read(call: ReadCall): Promise<unknown> {
     this.#deps.metrics.incrCounter('rpc.query');
-    const preparing = this.#admit(call.query, call.token, call.signal);
+    const preparing = this.#admit(this.#stateGate, call.query, call.token, call.signal);
     const answer = preparing === undefined ? this.#answer(call) : preparing.then(() => this.#answer(call));
     // Only a read that waits can reject. Any other has already thrown, so it needs no handler.
     const isWaiting = preparing !== undefined || (call.query.minIndex ?? 0) > 0;
@@ -126,18 +157,30 @@ export class Dispatcher implements ServerRpc {
   /**
    * Waits until this server may answer the read and can resolve the caller's token. Returns undefined when there is nothing to wait for.
    */
-  #admit(query: QueryOptions, token: Secret | undefined, signal: AbortSignal | undefined): Promise<void> | undefined {
-    if (!this.#gate.isOpen(query)) return this.#gate.wait(query, signal).then(() => this.#prepare(query, token, signal));
-    return this.#prepare(query, token, signal);
+  #admit(
+    gate: ConsistencyGate,
+    query: QueryOptions,
+    token: Secret | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<void> | undefined {
+    if (!gate.isOpen(query)) return gate.wait(query, signal).then(() => this.#prepare(gate, query, token, signal));
+    return this.#prepare(gate, query, token, signal);
   }
 
-  #prepare(query: QueryOptions, token: Secret | undefined, signal: AbortSignal | undefined): Promise<void> | undefined {
+  #prepare(
+    gate: ConsistencyGate,
+    query: QueryOptions,
+    token: Secret | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<void> | undefined {
     const preparing = token === undefined ? undefined : this.#deps.tokens.prepare?.(token, signal);
     // Leadership may have been lost while another server was asked for the token.
-    return preparing?.then(() => this.#gate.confirm(query));
+    return preparing?.then(() => gate.confirm(query));
   }
 
   #answer(call: ReadCall): Promise<unknown> {
+    const subscribed = call.wantsUpdates ? this.#stateReads.subscribe(call) : undefined;
+    if (subscribed !== undefined) return Promise.resolve(subscribed);
     const minIndex = call.query.minIndex ?? 0;
     return minIndex > 0 ? this.#stateReads.block(call, minIndex) : Promise.resolve(this.#stateReads.answer(call));
   }
@@ -151,7 +194,7 @@ export class Dispatcher implements ServerRpc {
   ): Promise<ReadReply<unknown>> {
     const { query = NO_QUERY, signal } = options;
     try {
-      if (method.rules.runsOn !== 'any-server') await this.#admit(query, token, signal);
+      if (method.rules.runsOn !== 'any-server') await this.#admit(this.#gate, query, token, signal);
       const context = this.#authorize(method, request, token, options);
       const { index, value } = await read(request, context);
       return replyOf({ index, value, resultsFilteredByAcls: context.isFiltered }, { query, token }, this.#deps.consensus);

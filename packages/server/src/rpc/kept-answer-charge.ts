@@ -26,6 +26,10 @@ class ChargedValidity implements Validity {
     this.#charge = charge;
   }
 
+  get needsConfirmation(): boolean {
+    return this.#validity.needsConfirmation === true;
+  }
+
   holds(isCounted = true, answers = 1): boolean {
     const startMs = this.#nowMs();
     if (!this.#hasRoomFor(answers) || !this.#validity.holds(isCounted, answers)) return false;

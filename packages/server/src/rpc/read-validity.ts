@@ -26,7 +26,8 @@ export interface ReadValidityDeps {
 
 /**
  * The validity of an answer that was evaluated in the same turn. It repeats every check of the read, and replaces only the evaluation by
- * a look at the change clock. A consistent read passes only in `confirm`, because each one needs a quorum.
+ * a look at the change clock. A consistent read passes only in `confirm`, because each one needs a quorum, and so does a default read on
+ * a follower, which needs the leader's index.
  */
 export class ReadValidity implements Validity {
   readonly #deps: ReadValidityDeps;
@@ -43,6 +44,10 @@ export class ReadValidity implements Validity {
     this.#rights = token && resolveAuthorizer(token, deps.tokens, deps.store);
     this.#query = query;
     this.#knownLeader = knownLeader;
+  }
+
+  get needsConfirmation(): boolean {
+    return this.#query.consistency !== 'stale' && !this.#deps.gate.isOpen(this.#query);
   }
 
   holds(isCounted = true): boolean {
@@ -64,7 +69,7 @@ export class ReadValidity implements Validity {
   }
 
   lastContactMs(): number {
-    return this.#deps.consensus.lastContactMs;
+    return this.#query.consistency === 'stale' ? this.#deps.consensus.lastContactMs : 0;
   }
 
   #isUnchanged(isCounted: boolean): boolean {

@@ -64,7 +64,9 @@ describe('the request limits', () => {
     for (const name of ['a', 'b', 'c']) await cluster.add(name);
     const follower = await cluster.follower();
     (await cluster.leader()).server.setRequestLimits?.(NOTHING);
-    await expect(follower.server.port.call('KVS.Get', { key: 'k' })).rejects.toMatchObject({ httpStatus: 429 });
+    await expect(follower.server.port.call('KVS.Get', { key: 'k' }, { query: { consistency: 'consistent' } })).rejects.toMatchObject({
+      httpStatus: 429,
+    });
     await expect(put(follower, 'k')).rejects.toMatchObject({
       httpStatus: 503,
       message: expect.stringContaining('try again later') as string,

@@ -1,5 +1,5 @@
 import { turnBudgetOf } from '@lictor/base/system';
-import { LictorError, type Clock, type Timer } from '@lictor/protocol';
+import { LictorError, type Clock } from '@lictor/protocol';
 import type { Waiter } from '../state/notifier.ts';
 import type { StateStore } from '../state/store.ts';
 import type { TableReader } from '../state/reader.ts';
@@ -26,6 +26,8 @@ export interface BlockOptions {
   readonly watch?: TokenWatch | undefined;
   /** The index below which the caller's replies never go, which is the index of its permissions. */
   readonly lowestIndex?: number;
+  /** Whether the caller accepts the state of a server without a leader. */
+  readonly isStale?: boolean;
 }
 
 /** The number of cached answers of idle queries (those without blocked callers), and of the rows read for them in total. */
@@ -36,21 +38,27 @@ const MAX_SEEN_KEYS = 4096;
 /** The time in ms that one turn of the event loop may spend on evaluations if the process's budget allows, and the number of callers that it may answer. */
 const TURN_MS = 5;
 const TURN_ANSWERS = 512;
+/** The range of the pause after an answer, in which the changes of a query are gathered. A shorter one is not worth its timer. */
+const MIN_PAUSE_MS = 25;
+const MAX_PAUSE_MS = 1000;
 
-interface Caller {
+/** Waits for the next answer of a query, and is called once. */
+export interface Caller {
   minIndex: number;
-  readonly lowestIndex: number;
+  readonly isStale: boolean;
+  /** The time in ms that an answer costs this caller. The sum for all callers passes before the query's next answer. Default: 0. */
+  readonly costMs?: number;
   readonly watch: TokenWatch | undefined;
   /** The caller's own evaluation. It is used after a shared one has failed, because an error names the caller's token. */
   readonly evaluate: Evaluate;
-  readonly resolve: (evaluation: Evaluation) => void;
-  readonly reject: (error: LictorError) => void;
-  timer: Timer | undefined;
-  unsubscribe: (() => void) | undefined;
+  resolve(evaluation: Evaluation): void;
+  reject(error: LictorError): void;
+  /** Is called as soon as the wait is over, which may be some turns before the answer. */
+  release?(): void;
 }
 
 /** A query with its last answer. The answer is current as long as `waiter` is armed. */
-interface SharedQuery {
+export interface SharedQuery {
   readonly key: string;
   /** The evaluation function of one of the callers. The functions of all callers give equal answers. */
   evaluate: Evaluate;
@@ -59,6 +67,7 @@ interface SharedQuery {
   /** The number of rows that the evaluation read. */
   rows: number;
   waiter: Waiter | undefined;
+  pausedUntilMs: number;
 }
 
 /**
@@ -114,32 +123,65 @@ export class SharedQueries {
 
   /** Resolves as soon as the answer's index exceeds `minIndex`, or with the current answer after `waitMs`. */
   block(key: string, evaluate: Evaluate, options: BlockOptions): Promise<Evaluation> {
-    const { minIndex, waitMs, signal, watch, lowestIndex = 0 } = options;
-    if (this.#closed !== undefined) return Promise.reject(this.#closed);
+    const { minIndex, waitMs, signal, watch, lowestIndex = 0, isStale = false } = options;
     if (signal?.aborted) return Promise.reject(cancelled());
     let query: SharedQuery;
     try {
-      query = this.#current(key, evaluate);
+      query = this.open(key, evaluate);
     } catch (thrown) {
       return Promise.reject(LictorError.from(thrown));
     }
     if (query.evaluation.index > minIndex) return Promise.resolve(query.evaluation);
     return new Promise((resolve, reject) => {
-      const caller: Caller = { minIndex, lowestIndex, watch, evaluate, resolve, reject, timer: undefined, unsubscribe: undefined };
-      if (signal !== undefined) {
-        const onAbort = (): void => {
-          this.#remove(query, caller);
-          reject(cancelled());
-        };
-        signal.addEventListener('abort', onAbort, { once: true });
-        caller.unsubscribe = () => signal.removeEventListener('abort', onAbort);
-      }
-      caller.timer = this.#clock.setTimer(waitMs, () => this.#timeOut(query, caller));
-      query.callers.add(caller);
-      if (watch !== undefined) this.#watched.set(watch, (this.#watched.get(watch) ?? new Map<Caller, SharedQuery>()).set(caller, query));
-      this.#markActive(query);
-      this.#blocked++;
+      const onAbort = (): void => {
+        this.remove(query, caller);
+        reject(cancelled());
+      };
+      const timer = this.#clock.setTimer(waitMs, () => this.#timeOut(query, caller, lowestIndex));
+      const release = (): void => {
+        timer.cancel();
+        signal?.removeEventListener('abort', onAbort);
+      };
+      const caller: Caller = { minIndex, isStale, watch, evaluate, resolve, reject, release };
+      signal?.addEventListener('abort', onAbort, { once: true });
+      this.add(query, caller);
     });
+  }
+
+  /** Returns a query with its current answer. @throws the error of the evaluation, or that of `close` */
+  open(key: string, evaluate: Evaluate): SharedQuery {
+    if (this.#closed !== undefined) throw this.#closed;
+    return this.#current(key, evaluate);
+  }
+
+  /** Makes a caller wait for a query that `open` has just returned. */
+  add(query: SharedQuery, caller: Caller): void {
+    const { watch } = caller;
+    query.callers.add(caller);
+    if (watch !== undefined) this.#watched.set(watch, (this.#watched.get(watch) ?? new Map<Caller, SharedQuery>()).set(caller, query));
+    this.#markActive(query);
+    this.#blocked++;
+  }
+
+  /** Ends the wait of a caller without an answer, unless it is over already. */
+  remove(query: SharedQuery, caller: Caller): void {
+    if (!query.callers.delete(caller)) return;
+    this.#release(caller);
+    if (query.callers.size > 0) return;
+    if (query.waiter?.isArmed) this.#markIdle(query);
+    else this.#forget(query);
+  }
+
+  /** Fails the callers that need a leader, a limited number in each turn. */
+  interruptUnlessStale(error: LictorError): void {
+    for (const query of this.#queries.values()) {
+      for (const caller of query.callers) {
+        if (caller.isStale) continue;
+        this.remove(query, caller);
+        this.#answers.push(() => caller.reject(error));
+      }
+    }
+    this.#schedule();
   }
 
   /** Ends the waits of all callers with this watch. Their answers join the common queue, of which each turn delivers a limited number. */
@@ -158,11 +200,7 @@ export class SharedQueries {
   interrupt(error: LictorError): void {
     for (const answer of this.#answers.splice(0)) answer();
     for (const query of this.#queries.values()) {
-      for (const caller of query.callers) {
-        this.#release(caller);
-        caller.reject(error);
-      }
-      query.callers.clear();
+      this.#answerAll(query, query.callers, (caller) => caller.reject(error));
       if (query.waiter !== undefined) this.#store.notifier.leave(query.waiter);
     }
     this.#queries.clear();
@@ -170,6 +208,7 @@ export class SharedQueries {
     this.#idleRows = 0;
     this.#dirty.clear();
     this.#seen.clear();
+    for (const answer of this.#answers.splice(0)) answer();
   }
 
   #current(key: string, evaluate: Evaluate): SharedQuery {
@@ -183,7 +222,15 @@ export class SharedQueries {
       this.#evaluate(known);
       return known;
     }
-    const query: SharedQuery = { key, evaluate, callers: new Set(), evaluation: UNEVALUATED, rows: 0, waiter: undefined };
+    const query: SharedQuery = {
+      key,
+      evaluate,
+      callers: new Set(),
+      evaluation: UNEVALUATED,
+      rows: 0,
+      waiter: undefined,
+      pausedUntilMs: -Infinity,
+    };
     this.#evaluate(query);
     this.#queries.set(key, query);
     this.#markIdle(query);
@@ -203,6 +250,10 @@ export class SharedQueries {
     if (query.callers.size === 0) return this.#forget(query);
     // After a restore indexes may have gone back, so the callers get the next answer whatever its index is.
     if (reason === 'abandoned') for (const caller of query.callers) caller.minIndex = -1;
+    this.#markDirty(query);
+  }
+
+  #markDirty(query: SharedQuery): void {
     this.#dirty.add(query);
     this.#schedule();
   }
@@ -241,7 +292,7 @@ export class SharedQueries {
       for (const [caller, query] of this.#watched.get(watch) ?? []) {
         const { evaluation } = query;
         this.#answers.push(() => caller.resolve(evaluation));
-        this.#remove(query, caller);
+        this.remove(query, caller);
       }
     }
   }
@@ -252,6 +303,8 @@ export class SharedQueries {
 
   #reevaluate(query: SharedQuery): void {
     if (query.callers.size === 0) return;
+    const nowMs = this.#clock.monotonic();
+    if (nowMs < query.pausedUntilMs) return void this.#clock.setTimer(query.pausedUntilMs - nowMs, () => this.#markDirty(query));
     try {
       if (!query.waiter?.isArmed) this.#evaluate(query);
     } catch {
@@ -261,6 +314,8 @@ export class SharedQueries {
     }
     const { evaluation } = query;
     const due = [...query.callers].filter((caller) => evaluation.index > caller.minIndex);
+    const costMs = due.reduce((sum, caller) => sum + (caller.costMs ?? 0), 0);
+    if (costMs >= MIN_PAUSE_MS) query.pausedUntilMs = nowMs + Math.min(costMs, MAX_PAUSE_MS);
     this.#answerAll(query, due, (caller) => caller.resolve(evaluation));
     if (query.callers.size === 0) this.#markIdle(query);
   }
@@ -273,14 +328,14 @@ export class SharedQueries {
     }
   }
 
-  #timeOut(query: SharedQuery, caller: Caller): void {
+  #timeOut(query: SharedQuery, caller: Caller, lowestIndex: number): void {
     if (!query.callers.has(caller)) return;
     // Evaluate again when a change is still pending, or when the caller knows a higher index than the answer has: the index of an empty
     // answer also rises with other changes (see `StateReader`), and no caller should see it go back.
-    const isBehind = Math.max(query.evaluation.index, caller.lowestIndex) < caller.minIndex;
+    const isBehind = Math.max(query.evaluation.index, lowestIndex) < caller.minIndex;
     if (!query.waiter?.isArmed || isBehind) this.#evaluateFor(query, caller);
     else caller.resolve(query.evaluation);
-    this.#remove(query, caller);
+    this.remove(query, caller);
   }
 
   /** After a failed evaluation each caller evaluates for itself, because the error names its token. */
@@ -302,18 +357,10 @@ export class SharedQueries {
     }
   }
 
-  #remove(query: SharedQuery, caller: Caller): void {
-    if (query.callers.delete(caller)) this.#release(caller);
-    if (query.callers.size > 0) return;
-    if (query.waiter?.isArmed) this.#markIdle(query);
-    else this.#forget(query);
-  }
-
   #release(caller: Caller): void {
     this.#blocked--;
     if (caller.watch !== undefined) this.#watched.get(caller.watch)?.delete(caller);
-    caller.timer?.cancel();
-    caller.unsubscribe?.();
+    caller.release?.();
   }
 
   #wasSeen(key: string): boolean {

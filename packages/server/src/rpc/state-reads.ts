@@ -1,16 +1,18 @@
+import { sameValue } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
-import type { Clock, LictorError, Metrics, QueryOptions, Secret } from '@lictor/protocol';
+import { type Clock, LictorError, type Metrics, type QueryOptions, type Secret } from '@lictor/protocol';
 import { ANONYMOUS_SECRET_ID, type ReadReply } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
-import { sameValue } from '../fsm/catalog/same-content.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
+import { sharedAuthorizer } from './catalog-reader.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { enforceAclRule, type Method, type Read } from './method.ts';
 import { ReadValidity } from './read-validity.ts';
-import { type Evaluate, type Evaluation, SharedQueries } from './shared-queries.ts';
+import { type Evaluate, type Evaluation, SharedQueries, type SharedQuery } from './shared-queries.ts';
 import { DeferredAnswer } from './sliced-reads.ts';
+import { StateSubscription, type SubscriptionSource } from './state-subscription.ts';
 import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver, TokenWatches } from './tokens.ts';
 import type { ReadContext } from './types.ts';
 
@@ -33,11 +35,22 @@ export interface ReadCall {
   readonly query: QueryOptions;
   readonly signal: AbortSignal | undefined;
   readonly wantsValidity: boolean;
+  readonly wantsUpdates: boolean;
+}
+
+/** A read without what belongs to one call of it. */
+type RepeatedRead = Pick<ReadCall, 'method' | 'read' | 'request' | 'token'>;
+
+interface SubscribedRead extends RepeatedRead {
+  /** The permissions with which the read was last made, and its query for them. */
+  permissions: object | undefined;
+  shared: SharedQuery | undefined;
 }
 
 /** The reply to a read. It is a promise only for sliced reads. */
 type PendingReply = ReadReply<unknown> | Promise<ReadReply<unknown>>;
 
+const DEFAULT_QUERY: QueryOptions = {};
 const OPEN: IndexedAuthorizer = { authorizer: allowAll, index: 0 };
 
 /**
@@ -54,6 +67,7 @@ export class StateReads {
   readonly #deps: StateReadsDeps;
   readonly #queries: SharedQueries;
   readonly #watches: TokenWatches;
+  readonly #subscriptions: SubscriptionSource<SubscribedRead>;
   readonly #permissionIds = new WeakMap<object, number>();
   #nextPermissionId = 1;
   #compared: { readonly before: Evaluation; readonly now: Evaluation; readonly isSame: boolean } | undefined;
@@ -63,6 +77,13 @@ export class StateReads {
     this.#deps = deps;
     this.#queries = new SharedQueries(deps.store, deps.clock);
     this.#watches = new TokenWatches(deps.store, deps.tokens, (watch) => this.#queries.endWaitsOf(watch));
+    this.#subscriptions = {
+      queries: this.#queries,
+      open: (call) => this.#reopen(call),
+      watchToken: ({ token }) => token && this.#watches.join(token),
+      replyAfter: (...change) => this.#replyAfter(...change),
+      measure: () => this.#measure(),
+    };
   }
 
   /** Answers at once. */
@@ -76,10 +97,27 @@ export class StateReads {
     return { ...reply, validity: new ReadValidity(basis, this.#deps) };
   }
 
+  /** Answers at once, with `updates`. Returns undefined for a sliced read, and for one that asks for another consistency than the default. */
+  subscribe(call: ReadCall): ReadReply<unknown> | undefined {
+    const { method, read, request, token, query } = call;
+    if ((query.consistency ?? 'default') !== 'default') return undefined;
+    const { consensus, store } = this.#deps;
+    const resolved = this.#resolve(call);
+    const subscribed: SubscribedRead = { method, read, request, token, permissions: undefined, shared: undefined };
+    const shared = this.#open(subscribed, resolved);
+    if (shared.evaluation.value instanceof DeferredAnswer) return undefined;
+    // Another server may have given a higher index to the same answer. One that this state has not reached is from another cluster.
+    const { minIndex = 0 } = query;
+    const index = Math.max(shared.evaluation.index, resolved.index, minIndex <= store.appliedIndex ? minIndex : 0);
+    const updates = new StateSubscription(this.#subscriptions, subscribed, shared, index);
+    return { ...stateReplyOf({ ...shared.evaluation, index }, call, consensus), updates };
+  }
+
   /** Answers when the index exceeds `minIndex`, when changed permissions change the answer, or at the end of the wait time. */
   async block(call: ReadCall, minIndex: number): Promise<ReadReply<unknown>> {
     const { clock, gate, tokens } = this.#deps;
     const { token, query, signal } = call;
+    const isStale = query.consistency === 'stale';
     const endMs = clock.monotonic() + gate.waitMs(query.maxWaitMs);
     // The last answer of this wait, after a change of the token has interrupted it. The caller is woken only if the new answer differs.
     let known: Evaluation | undefined;
@@ -92,7 +130,7 @@ export class StateReads {
         return this.#reply(call, this.#evaluate(call, resolved), resolved.index);
       }
       const watch = token === undefined ? undefined : this.#watches.join(token);
-      const options = { minIndex, waitMs: endMs - clock.monotonic(), signal, watch, lowestIndex: resolved.index };
+      const options = { minIndex, waitMs: endMs - clock.monotonic(), signal, watch, lowestIndex: resolved.index, isStale };
       let evaluation: Evaluation;
       try {
         const waiting = this.#queries.block(this.#keyOf(call, resolved), this.#evaluation(call, resolved), options);
@@ -103,7 +141,7 @@ export class StateReads {
         this.#measure();
       }
       // Leadership may have been lost during the wait.
-      if (query.consistency !== 'stale' && !gate.isOpen(query)) await gate.confirm(query);
+      if (!isStale && !gate.isOpen(query)) await gate.confirm(query);
       const preparing = token === undefined ? undefined : tokens.prepare?.(token, signal);
       if (preparing !== undefined) await preparing;
       if (watch?.hasChanged !== true || evaluation.index > minIndex || clock.monotonic() >= endMs) {
@@ -118,9 +156,37 @@ export class StateReads {
     this.#queries.interrupt(error);
   }
 
+  /** Fails the blocked calls that need a leader, and ends all subscriptions. */
+  interruptUnlessStale(error: LictorError): void {
+    this.#queries.interruptUnlessStale(error);
+  }
+
   /** Fails all blocked calls and every later one. */
   close(error: LictorError): void {
     this.#queries.close(error);
+  }
+
+  #reopen(call: SubscribedRead): SharedQuery {
+    const preparing = call.token && this.#deps.tokens.prepare?.(call.token, undefined)?.catch(() => undefined);
+    if (preparing !== undefined) throw new LictorError('unavailable', 'the token has to be fetched again');
+    return this.#open(call, this.#resolve(call));
+  }
+
+  #open(call: SubscribedRead, resolved: IndexedAuthorizer): SharedQuery {
+    const permissions = permissionsOf(call, resolved);
+    // Subscriptions have their own queries, because their pauses must not delay blocking queries.
+    const key = (permissions === call.permissions ? call.shared?.key : undefined) ?? `updates ${this.#keyOf(call, resolved)}`;
+    call.permissions = permissions;
+    return (call.shared = this.#queries.open(key, this.#evaluation(call, resolved)));
+  }
+
+  #replyAfter({ method, token }: RepeatedRead, before: Evaluation, lastIndex: number, now: Evaluation): ReadReply<unknown> | undefined {
+    const { consensus, store } = this.#deps;
+    const isNewer = now.index > lastIndex;
+    if (!isNewer && (now === before || this.#isSame(before, now))) return undefined;
+    // An answer that has changed without a newer row has changed with the token's permissions.
+    const evaluation = isNewer || method.rules.hasRowIndex === true ? now : { ...now, index: store.appliedIndex };
+    return stateReplyOf(evaluation, { token, query: DEFAULT_QUERY }, consensus);
   }
 
   /** Replies with the evaluation if the caller's permissions are still those that it was filtered for, and otherwise evaluates again. */
@@ -135,10 +201,13 @@ export class StateReads {
     return this.#reply(call, evaluation, call.method.rules.hasRowIndex === true ? 0 : this.#deps.store.appliedIndex);
   }
 
-  #resolve({ method, token }: ReadCall): IndexedAuthorizer {
+  #resolve({ method, request, token }: RepeatedRead): IndexedAuthorizer {
     const { store, tokens } = this.#deps;
     const resolved = token === undefined ? OPEN : resolveAuthorizer(token, tokens, store);
-    return method.rules.hasRowIndex === true ? { authorizer: resolved.authorizer, index: 0 } : resolved;
+    return {
+      authorizer: sharedAuthorizer(method.name, request, resolved.authorizer),
+      index: method.rules.hasRowIndex === true ? 0 : resolved.index,
+    };
   }
 
   /** Evaluates without the cache of shared queries, for reads that cost less to evaluate than to find there. */
@@ -159,14 +228,15 @@ export class StateReads {
    * Returns the evaluation function of a call. It does not refer to the call itself, so a cached answer retains neither the caller's signal
    * nor its token.
    */
-  #evaluation({ method, read, request }: ReadCall, { authorizer }: IndexedAuthorizer): Evaluate {
+  #evaluation({ method, read, request }: RepeatedRead, { authorizer }: IndexedAuthorizer): Evaluate {
     return (reader) => {
+      this.#deps.metrics.incrCounter('rpc.query_evaluated');
       const { index, value, resultsFilteredByAcls } = evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
       return { index, value, resultsFilteredByAcls, dependencies: reader.dependencies() };
     };
   }
 
-  #keyOf(call: ReadCall, resolved: IndexedAuthorizer): string {
+  #keyOf(call: RepeatedRead, resolved: IndexedAuthorizer): string {
     const permissions = permissionsOf(call, resolved);
     let id = this.#permissionIds.get(permissions);
     if (id === undefined) this.#permissionIds.set(permissions, (id = this.#nextPermissionId++));
@@ -177,7 +247,7 @@ export class StateReads {
     const { index, value } = evaluation;
     if (value instanceof DeferredAnswer)
       return value.get(call.signal).then((computed) => this.#reply(call, { index, ...computed }, lowestIndex));
-    return replyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
+    return stateReplyOf(index >= lowestIndex ? evaluation : { ...evaluation, index: lowestIndex }, call, this.#deps.consensus);
   }
 
   /** Whether two evaluations give the same answer. Many callers compare the same pair, so the last result is remembered. */
@@ -195,16 +265,22 @@ export class StateReads {
   }
 }
 
+/** A follower gives an answer that is not stale only in step with the leader, so it reports no time since their last contact. */
+function stateReplyOf(evaluation: Evaluation, call: Pick<ReadCall, 'query' | 'token'>, consensus: Consensus): ReadReply<unknown> {
+  return replyOf(evaluation, call, consensus, call.query.consistency === 'stale' ? consensus.lastContactMs : 0);
+}
+
 /** Adds the metadata of a read to its answer. */
 export function replyOf(
   evaluation: Evaluation,
   { query, token }: Pick<ReadCall, 'query' | 'token'>,
   consensus: Consensus,
+  lastContactMs = consensus.lastContactMs,
 ): ReadReply<unknown> {
   const meta = {
     index: evaluation.index,
     knownLeader: consensus.leaderAddress !== '',
-    lastContactMs: consensus.lastContactMs,
+    lastContactMs,
     consistency: query.consistency ?? 'default',
     // A caller without a token is not told that results were filtered.
     resultsFilteredByAcls: evaluation.resultsFilteredByAcls && token?.isEmpty === false && token.reveal() !== ANONYMOUS_SECRET_ID,
@@ -213,7 +289,7 @@ export function replyOf(
 }
 
 /** Returns the object that identifies the caller's permissions. Calls with the same object and the same request may share an answer. */
-function permissionsOf({ method }: ReadCall, { authorizer }: IndexedAuthorizer): object {
+function permissionsOf({ method }: RepeatedRead, { authorizer }: IndexedAuthorizer): object {
   return method.rules.isPerToken === true ? authorizer : (authorizer.permissions ?? authorizer);
 }
 

@@ -67,6 +67,13 @@ export class ServerRpcClient {
     }
   }
 
+  /** Ends the subscriptions at all other servers, so that their subscribers read again. */
+  keepSubscriptionsAt(address: string): void {
+    for (const [other, { connections }] of this.#routes) {
+      if (other !== address) for (const { subscriptions } of connections) subscriptions.endAll();
+    }
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const { connections } of this.#routes.values()) for (const connection of connections) connection.close();

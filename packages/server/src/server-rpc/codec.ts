@@ -27,11 +27,20 @@ const TEXT_8 = 0xd9;
 const CODES: ReadonlySet<string> = new Set(ERROR_CODES);
 
 /** Encodes a request as a list of five elements. The method comes first, so that `methodOf` finds it in the first part of a long request. */
-export function encodeRequest(method: string, request: unknown, { token, datacenter, query }: CallOptions): Uint8Array | Body {
+export function encodeRequest(
+  method: string,
+  request: unknown,
+  { token, datacenter, query, wantsUpdates }: CallOptions,
+): Uint8Array | Body {
   if (method.length > MAX_METHOD_LENGTH) throw new LictorError('invalid-argument', `unknown RPC method: ${method}`);
   // A callee that cannot decode a request ends the stream with all its calls, and released ones decode only this many levels.
   if (isDeeperThan(request, MAX_ENTRY_DEPTH - 1)) throw new LictorError('invalid-argument', 'a value is nested too deeply');
-  const rest = [token === undefined ? null : token.reveal(), datacenter ?? '', query ?? null];
+  // The wish for updates is a member of the query, where earlier releases ignore it.
+  const rest = [
+    token === undefined ? null : token.reveal(),
+    datacenter ?? '',
+    wantsUpdates === true ? { ...query, wantsUpdates } : (query ?? null),
+  ];
   if (!needsSteps(request)) return packr.pack([method, request, ...rest]);
   const pieces = runToEnd(encodeSteps(request, Infinity));
   return new Body([Buffer.of(REQUEST_HEAD), packr.pack(method), ...pieces, ...rest.map((each) => packr.pack(each))]);
@@ -101,10 +110,10 @@ function withToken(token: string | null): { readonly token?: Secret } {
   return token === null ? {} : { token: new Secret(token) };
 }
 
-function decodeQuery(value: unknown): { readonly query?: QueryOptions } {
+function decodeQuery(value: unknown): Pick<CallOptions, 'query' | 'wantsUpdates'> {
   if (value === null) return {};
   if (typeof value !== 'object') throw invalidFrame('a query is not an object');
-  const { consistency, maxStaleMs, minIndex, maxWaitMs, appliedIndex } = value as Record<string, unknown>;
+  const { consistency, maxStaleMs, minIndex, maxWaitMs, appliedIndex, wantsUpdates } = value as Record<string, unknown>;
   const query: { -readonly [K in keyof QueryOptions]: QueryOptions[K] } = {};
   if (consistency === 'default' || consistency === 'consistent' || consistency === 'stale') query.consistency = consistency;
   else if (consistency !== undefined) throw invalidFrame('a query has an unknown consistency');
@@ -112,7 +121,7 @@ function decodeQuery(value: unknown): { readonly query?: QueryOptions } {
   if (minIndex !== undefined) query.minIndex = amount(minIndex);
   if (maxWaitMs !== undefined) query.maxWaitMs = amount(maxWaitMs);
   if (appliedIndex !== undefined) query.appliedIndex = amount(appliedIndex);
-  return { query };
+  return wantsUpdates === true ? { query, wantsUpdates } : { query };
 }
 
 function amount(value: unknown): number {

@@ -5,8 +5,17 @@ import type { Body } from './body.ts';
 import { decodeError, decodeValue, encodeRequest } from './codec.ts';
 import { BLOCKING_SHARE, BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
 import type { ServerRpcDeps } from './types.ts';
-import { KIND, LAST_CALL_METADATA, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
+import {
+  KIND,
+  LAST_CALL_METADATA,
+  NEXT_CHANGES,
+  SUBSCRIBED,
+  type SubscriptionChange,
+  TRANSFER_METHODS,
+  TRANSFER_PART,
+} from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './record.ts';
+import { RemoteSubscriptions } from './remote-subscriptions.ts';
 import { type Outgoing, RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
 
@@ -41,6 +50,10 @@ const IDLE_MS = 127_000;
 
 /** The caller's end of one stream. Calls are held back until the peer's first frame, which says that it accepts calls. */
 export class ServerConnection {
+  readonly subscriptions = new RemoteSubscriptions({
+    next: () => this.#callWhileOpen(NEXT_CHANGES, null, undefined) as Promise<SubscriptionChange[]>,
+    cancel: (id) => this.#sendCancel(id),
+  });
   readonly #options: ServerConnectionOptions;
   readonly #deps: ServerRpcDeps;
   readonly #client: grpc.Client;
@@ -87,7 +100,10 @@ export class ServerConnection {
       const onAbort = (): void => this.#abort(id);
       signal?.addEventListener('abort', onAbort, { once: true });
       const unlisten = (): void => signal?.removeEventListener('abort', onAbort);
-      const answer = TRANSFER_METHODS.has(method) ? (reply: unknown) => resolve(this.#withTransfer(id, reply, signal)) : resolve;
+      const answer = (reply: unknown): void => {
+        if (options.wantsUpdates === true && reply === SUBSCRIBED) resolve(this.subscriptions.open(id, signal));
+        else resolve(TRANSFER_METHODS.has(method) ? this.#withTransfer(id, reply, signal) : reply);
+      };
       this.#pending.set(id, {
         resolve: answer,
         reject,
@@ -117,15 +133,21 @@ export class ServerConnection {
     this.#transfers.add(id);
     const close = (): void => {
       this.#transfers.delete(id);
-      if (!this.#isEnded) this.#sender.send(KIND.cancel, id, EMPTY);
+      this.#sendCancel(id);
     };
     signal?.addEventListener('abort', close, { once: true });
-    const value = async (part: Uint8Array): Promise<unknown> => {
-      if (signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
-      if (this.#isEnded) throw new LictorError('unavailable', 'rpc error making call: the connection was closed');
-      return this.call(TRANSFER_PART, [id, part], signal === undefined ? {} : { signal });
-    };
-    return { ...(reply as object), value };
+    return { ...(reply as object), value: (part: Uint8Array) => this.#callWhileOpen(TRANSFER_PART, [id, part], signal) };
+  }
+
+  /** Makes a call that has a meaning only on this stream. */
+  async #callWhileOpen(method: string, request: unknown, signal: AbortSignal | undefined): Promise<unknown> {
+    if (signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+    if (this.#isEnded) throw new LictorError('unavailable', 'rpc error making call: the connection was closed');
+    return this.call(method, request, signal === undefined ? {} : { signal });
+  }
+
+  #sendCancel(id: number): void {
+    if (!this.#isEnded && this.#isOpen) this.#sender.send(KIND.cancel, id, EMPTY);
   }
 
   #encode(method: string, request: unknown, options: CallOptions): Uint8Array | Body {
@@ -149,7 +171,7 @@ export class ServerConnection {
   #takeId(): number {
     do {
       this.#nextId = this.#nextId >= MAX_CALL_ID ? 1 : this.#nextId + 1;
-    } while (this.#pending.has(this.#nextId) || this.#transfers.has(this.#nextId));
+    } while (this.#pending.has(this.#nextId) || this.#transfers.has(this.#nextId) || this.subscriptions.has(this.#nextId));
     return this.#nextId;
   }
 
@@ -232,7 +254,7 @@ export class ServerConnection {
 
   #cancel(id: number, pending: PendingCall, error: LictorError): void {
     this.#forget(id, pending);
-    if (!this.#isEnded && this.#isOpen) this.#sender.send(KIND.cancel, id, EMPTY);
+    this.#sendCancel(id);
     pending.reject(error);
   }
 

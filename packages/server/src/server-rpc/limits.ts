@@ -36,6 +36,9 @@ export const DEFAULT_SERVER_RPC_LIMITS: ServerRpcLimits = {
 /** The share of `maxInFlight` that blocking queries may use, so that they never keep out other calls. */
 export const BLOCKING_SHARE = 0.9;
 
+/** The subscriptions of one stream, which are enough for 7,000 sidecars. Further reads are served as blocking queries. */
+export const MAX_SUBSCRIPTIONS = 100_000;
+
 /** Limits of callers without a client certificate, which send one small request. */
 export const ENROLL_LIMITS: ServerRpcLimits = {
   maxInFlight: 2,

@@ -1,4 +1,6 @@
 import type { MethodDefinition, ServerDuplexStream } from '@grpc/grpc-js';
+import type { QueryMeta } from '@lictor/protocol';
+import type { ListEdits } from './list-edits.ts';
 
 const same = (bytes: Buffer): Buffer => bytes;
 
@@ -42,6 +44,24 @@ export const TRANSFER_METHODS: ReadonlySet<string> = new Set(['Snapshot.Download
  * and the part. A `cancel` with that id ends the transfer.
  */
 export const TRANSFER_PART = 'Transfer.Part';
+
+/**
+ * The method of a call that waits for the changes of all subscriptions of its stream. A subscription has the id of the read that has opened it,
+ * and a `cancel` with that id ends it. The caller has one such call at a time, so changes arrive in order, and merge while it is slow.
+ */
+export const NEXT_CHANGES = 'Subscriptions.Next';
+
+/** The reply to a read that has opened a subscription. The answer is its first change. */
+export const SUBSCRIBED = 'subscribed';
+
+/**
+ * The end of a subscription, a whole answer, or an answer in terms of the last one of the subscription `baseId`. Without edits it is that
+ * same answer.
+ */
+export type SubscriptionChange =
+  | readonly [id: number]
+  | readonly [id: number, meta: QueryMeta, value: unknown]
+  | readonly [id: number, meta: QueryMeta, baseId: number, edits: ListEdits | null];
 
 /** Kinds of records. The caller sends `request` and `cancel`, the callee `reply` and `error`. */
 export const KIND = { request: 1, reply: 2, error: 3, cancel: 4 } as const;

@@ -1,15 +1,16 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { LictorError } from '@lictor/protocol';
-import { rulesOf } from '@lictor/protocol/internal';
+import { type ReadReply, rulesOf } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
 import { needsSteps } from './encode-steps.ts';
-import { BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
+import { BULK_METHODS, MAX_SUBSCRIPTIONS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
 import type { ServerRpcCall, ServerRpcDeps } from './types.ts';
-import { KIND, LAST_CALL_METADATA, type ServerRpcStream, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
+import { KIND, LAST_CALL_METADATA, NEXT_CHANGES, type ServerRpcStream, SUBSCRIBED, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
+import { ServedSubscriptions } from './served-subscriptions.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
 import type { AdmittingHandler } from './write-admission.ts';
 
@@ -44,6 +45,7 @@ export class ServedStream {
   readonly #inFlight = new Map<number, ServedCall>();
   /** The calls that are answered, and whose transfers are open. */
   readonly #transfers = new Map<number, ServedCall>();
+  readonly #subscriptions = new ServedSubscriptions();
   #isEnded = false;
   #lastCall = 0;
   /** Called when no call is in progress any more; undefined unless the stream is draining. */
@@ -132,7 +134,8 @@ export class ServedStream {
 
   #request(record: FrameRecord): void {
     const { id } = record;
-    if (this.#inFlight.has(id) || this.#transfers.has(id)) throw invalidFrame('the id of the call is in use');
+    if (this.#inFlight.has(id) || this.#transfers.has(id) || this.#subscriptions.has(id))
+      throw invalidFrame('the id of the call is in use');
     const body = this.#assembler.add(record, (first) => this.#limitBytes(first));
     if (body === 'partial') return;
     if (this.#onDrained !== undefined) {
@@ -170,13 +173,17 @@ export class ServedStream {
     if (signal.aborted) return;
     // Draining began while the request was decoded; nothing was carried out yet.
     if (this.#onDrained !== undefined) return this.#reject(id, served);
-    served.isRepeatable = rulesOf(method)?.isRepeatable === true;
-    this.#answer({ method, request, options: { ...options, signal } }, bytes)
+    served.isRepeatable = method === NEXT_CHANGES || rulesOf(method)?.isRepeatable === true;
+    this.#answer(
+      { method, request, options: { ...options, signal, ...(this.#subscriptions.size >= MAX_SUBSCRIPTIONS && { wantsUpdates: false }) } },
+      bytes,
+    )
       .then((value) => this.#reply(id, served, TRANSFER_METHODS.has(method) ? this.#keepTransfer(id, served, value) : value))
       .catch((thrown: unknown) => this.#settle(id, served, () => this.#sendError(id, LictorError.from(thrown))));
   }
 
   async #answer(call: ServerRpcCall, bytes: number): Promise<unknown> {
+    if (call.method === NEXT_CHANGES) return this.#subscriptions.next();
     if (call.method !== TRANSFER_PART) return this.#handler(call, this.#peer, bytes);
     const [id, part] = Array.isArray(call.request) ? (call.request as unknown[]) : [];
     const transfer = this.#transfers.get(id as number)?.transfer;
@@ -195,7 +202,12 @@ export class ServedStream {
 
   /** Sends the reply. A long one is encoded in slices, during which the call can still be cancelled. */
   #reply(id: number, served: ServedCall, value: unknown): void | Promise<void> {
-    if (this.#inFlight.get(id) !== served) return;
+    const updates = (value as ReadReply<unknown> | undefined)?.updates;
+    if (this.#inFlight.get(id) !== served) return updates?.cancel();
+    if (updates !== undefined) {
+      this.#settle(id, served, () => this.#sender.send(KIND.reply, id, encodeValue(SUBSCRIBED)));
+      return this.#subscriptions.add(id, value as ReadReply<unknown>, updates);
+    }
     if (!needsSteps(value)) {
       const body = encodeValue(value);
       this.#settle(id, served, () => this.#sendReply(id, body));
@@ -248,6 +260,7 @@ export class ServedStream {
     const served = this.#inFlight.get(id) ?? this.#transfers.get(id);
     this.#inFlight.delete(id);
     this.#transfers.delete(id);
+    this.#subscriptions.cancel(id);
     served?.controller.abort(cancelled());
     this.#noteDrained();
   }
@@ -263,6 +276,7 @@ export class ServedStream {
     const abandoned = [...this.#inFlight.values(), ...this.#transfers.values()];
     this.#inFlight.clear();
     this.#transfers.clear();
+    this.#subscriptions.close();
     this.#assembler.clear();
     this.#sender.close();
     this.#onEnd();

@@ -1,4 +1,4 @@
-import { type RpcReply, silentLogger, silentMetrics } from '@lictor/protocol';
+import { type Metrics, type RpcReply, silentLogger, silentMetrics } from '@lictor/protocol';
 import { systemRandom } from '@lictor/protocol/system';
 import { freePorts, SteadyClock } from '@lictor/protocol/testing';
 import { until } from '@lictor/test-kit';
@@ -10,6 +10,8 @@ export interface Member {
   readonly name: string;
   readonly config: ServerConfig;
   readonly server: Server;
+  /** The totals of its counters, and the last values of its gauges. */
+  readonly metrics: Map<string, number>;
 }
 
 /** Short timeouts, so that servers find each other and elect a leader within a fraction of a second. */
@@ -55,8 +57,14 @@ export class TestCluster {
 
   async start(config: ServerConfig): Promise<Member> {
     const candidates = { addresses: () => this.#addresses, onChange: () => () => undefined };
-    const deps = { clock: this.#clock, random: systemRandom, logger: silentLogger, metrics: silentMetrics, candidates };
-    const member = { name: config.nodeName, config, server: createServer(config, deps) };
+    const metrics = new Map<string, number>();
+    const recording: Metrics = {
+      ...silentMetrics,
+      incrCounter: (name, value = 1) => void metrics.set(name, (metrics.get(name) ?? 0) + value),
+      setGauge: (name, value) => void metrics.set(name, value),
+    };
+    const deps = { clock: this.#clock, random: systemRandom, logger: silentLogger, metrics: recording, candidates };
+    const member = { name: config.nodeName, config, metrics, server: createServer(config, deps) };
     await member.server.start();
     this.members.set(member.name, member);
     return member;

@@ -14,8 +14,10 @@ export class KeptReads {
     const key = JSON.stringify([method, request, options.token?.reveal(), options.query?.consistency, options.query?.maxStaleMs]);
     const mayBeKept = (options.query?.minIndex ?? 0) === 0 && options.query?.appliedIndex === undefined;
     const kept = mayBeKept ? replies.get(key) : undefined;
-    const isConsistent = options.query?.consistency === 'consistent';
-    if (kept?.validity !== undefined && (isConsistent ? await kept.validity.confirm?.() : kept.validity.holds()) === true) {
+    if (
+      kept?.validity !== undefined &&
+      (kept.validity.needsConfirmation === true ? await kept.validity.confirm?.() : kept.validity.holds()) === true
+    ) {
       return { value: kept.value, meta: { ...kept.meta, lastContactMs: kept.validity.lastContactMs() } } as RpcReply<M>;
     }
     const reply = await server.call(method, request, { ...options, wantsValidity: mayBeKept });

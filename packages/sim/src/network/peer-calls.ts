@@ -102,7 +102,7 @@ async function serve(handler: Host['serve'], body: Uint8Array, signal: AbortSign
   try {
     const { method, request, options } = decodeRequest(body);
     if (handler === undefined) throw new LictorError('unavailable', 'this server does not accept calls yet');
-    return { value: bytesOf(encodeValue(await handler({ method, request, options: { ...options, signal } }))) };
+    return { value: bytesOf(encodeValue(await handler({ method, request, options: { ...options, signal, wantsUpdates: false } }))) };
   } catch (thrown) {
     return { error: encodeError(LictorError.from(thrown)) };
   }

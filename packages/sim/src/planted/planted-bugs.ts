@@ -78,10 +78,16 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     replace: "consistency: 'default',",
   },
   {
+    name: 'answers as a follower before it has applied the index of its leader',
+    file: 'server/src/rpc/read-index.ts',
+    find: 'await this.#reach(await asked);',
+    replace: 'await asked;',
+  },
+  {
     name: 'always reports a recent contact with its leader',
     file: 'server/src/rpc/state-reads.ts',
-    find: 'lastContactMs: consensus.lastContactMs,',
-    replace: 'lastContactMs: 0,',
+    find: '? consensus.lastContactMs : 0',
+    replace: '? 0 : 0',
   },
   {
     name: 'repeats a write whose outcome is unknown',

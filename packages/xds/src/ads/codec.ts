@@ -1,3 +1,4 @@
+import { sameValue } from '@lictor/base';
 import { decodeUntrusted, encodeField, type ProtoMessage, RESOURCE_TYPES, type ResourceKind, typeUrlOf } from '../proto/index.ts';
 import { combinedVersion } from './encoder.ts';
 import type { AdsRequest, AdsResponse, AdsVariant, EncodedResource } from './types.ts';
@@ -13,6 +14,8 @@ const SOTW_RESPONSE = 'envoy.service.discovery.v3.DiscoveryResponse';
 const KINDS = new Map(Object.entries(RESOURCE_TYPES).map(([kind, type]) => [typeUrlOf(type), kind as ResourceKind]));
 const MAX_DETAIL_LENGTH = 4_096;
 const MAX_NODE_TEXT_LENGTH = 1_024;
+
+let last: { readonly variant: AdsVariant; readonly response: AdsResponse; readonly bytes: Uint8Array } | undefined;
 
 /** The description that a proxy gives of itself in its first request. */
 export interface AdsNode {
@@ -65,7 +68,20 @@ export function decodeAdsRequest(variant: AdsVariant, bytes: Uint8Array): AdsReq
   };
 }
 
-export function encodeAdsResponse(variant: AdsVariant, { kind, nonce, resources, removed }: AdsResponse): Uint8Array {
+export function encodeAdsResponse(variant: AdsVariant, response: AdsResponse): Uint8Array {
+  // Thousands of proxies in a row get the same change, each with its own nonce.
+  if (last?.variant !== variant || !hasSameContent(last.response, response)) {
+    last = { variant, response, bytes: encodeWithoutNonce(variant, response) };
+  }
+  return Buffer.concat([last.bytes, encodeField(variant === 'delta' ? DELTA_RESPONSE : SOTW_RESPONSE, 'nonce', response.nonce)]);
+}
+
+function hasSameContent(one: AdsResponse, { kind, resources, removed }: AdsResponse): boolean {
+  const hasSameResources = one.resources.length === resources.length && one.resources.every((resource, at) => resource === resources[at]);
+  return one.kind === kind && hasSameResources && sameValue(one.removed, removed);
+}
+
+function encodeWithoutNonce(variant: AdsVariant, { kind, resources, removed }: AdsResponse): Uint8Array {
   const type = variant === 'delta' ? DELTA_RESPONSE : SOTW_RESPONSE;
   const version = combinedVersion(resources);
   const own =
@@ -79,7 +95,7 @@ export function encodeAdsResponse(variant: AdsVariant, { kind, nonce, resources,
           encodeField(SOTW_RESPONSE, 'version_info', version),
           ...resources.map(({ bytes }) => encodeField(SOTW_RESPONSE, 'resources', bytes)),
         ];
-  return Buffer.concat([...own, encodeField(type, 'type_url', typeUrlOf(RESOURCE_TYPES[kind])), encodeField(type, 'nonce', nonce)]);
+  return Buffer.concat([...own, encodeField(type, 'type_url', typeUrlOf(RESOURCE_TYPES[kind]))]);
 }
 
 function decodeEither(

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { type Steps, WeakValueMap } from '@lictor/base';
+import { compactBytes, memoised, sameValue, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
@@ -22,6 +22,16 @@ const VERSION_LENGTH = 32;
 export class ResourceEncoder {
   readonly #sources = new WeakMap<EncodedResource, Resource>();
   readonly #byVersion = new WeakValueMap<string, EncodedResource>();
+  /** The encodings that have begun. A large one takes several slices, between which thousands of other proxies ask for the same. */
+  readonly #begun = new WeakValueMap<string, () => Steps<EncodedResource>>();
+  /** Proxies share the objects of their endpoints, which then need not be hashed for each. */
+  readonly #endpoints = memoised((resource: Resource) => shareSteps(this.#encodeOne('endpoints', resource)));
+  readonly #onEncoded: (() => void) | undefined;
+
+  /** @param onEncoded is called for each resource that no proxy has had */
+  constructor(onEncoded?: () => void) {
+    this.#onEncoded = onEncoded;
+  }
 
   /**
    * Works in short steps, between which the caller can let the event loop turn.
@@ -39,30 +49,45 @@ export class ResourceEncoder {
     };
   }
 
+  encodeEndpoints(resource: Resource): Steps<EncodedResource> {
+    return this.#endpoints(resource)();
+  }
+
   *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Steps<ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
     for (const resource of resources[kind] ?? []) {
       const last = before?.[kind]?.get(resourceName(resource));
-      const encoded = last !== undefined && isSameJson(this.#sources.get(last), resource) ? last : yield* this.#encodeOne(kind, resource);
+      const encoded =
+        last !== undefined && sameValue(this.#sources.get(last), resource)
+          ? last
+          : yield* kind === 'endpoints' ? this.encodeEndpoints(resource) : this.#encodeOne(kind, resource);
       byName.set(encoded.name, encoded);
       yield;
     }
-    return byName;
+    // Unchanged resources stay the same map, by which a session knows that it has nothing to do for them.
+    const former = before?.[kind];
+    return former?.size === byName.size && byName.values().every((each) => former.get(each.name) === each) ? former : byName;
   }
 
   *#encodeOne(kind: ResourceKind, resource: Resource): Steps<EncodedResource> {
     const version = hash('sha256', kind + JSON.stringify(resource)).slice(0, VERSION_LENGTH);
     yield;
-    let encoded = this.#byVersion.get(version);
-    if (encoded === undefined) {
-      const { types, routes, clusters, filters } = referencesOf(resource);
-      for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
-      const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
-      const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
-      encoded = { name: resourceName(resource), version, ...references, bytes: yield* encodeAny(kind, resource) };
-      this.#byVersion.set(version, encoded);
-      this.#sources.set(encoded, resource);
-    }
+    const known = this.#byVersion.get(version);
+    if (known !== undefined) return known;
+    let join = this.#begun.get(version);
+    if (join === undefined) this.#begun.set(version, (join = shareSteps(this.#encodeNew(kind, resource, version))));
+    return yield* join();
+  }
+
+  *#encodeNew(kind: ResourceKind, resource: Resource, version: string): Steps<EncodedResource> {
+    const { types, routes, clusters, filters } = referencesOf(resource);
+    for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
+    const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
+    const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
+    const encoded = { name: resourceName(resource), version, ...references, bytes: compactBytes(yield* encodeAny(kind, resource)) };
+    this.#byVersion.set(version, encoded);
+    this.#sources.set(encoded, resource);
+    this.#onEncoded?.();
     return encoded;
   }
 }
@@ -76,17 +101,6 @@ export function combinedVersion(resources: readonly { readonly version: string }
       .sort()
       .join(),
   ).slice(0, 12);
-}
-
-/** Resources are plain data, which needs none of the checks for cycles, symbols and prototypes that `isDeepStrictEqual` makes. */
-function isSameJson(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, at) => isSameJson(item, b[at]));
-  const keys = Object.keys(b);
-  let at = 0;
-  for (const key in a) if (key !== keys[at++] || !isSameJson(a[key as keyof object], b[key as keyof object])) return false;
-  return at === keys.length && !Array.isArray(b);
 }
 
 function* encodeAny(kind: ResourceKind, resource: Resource): Steps<Uint8Array> {

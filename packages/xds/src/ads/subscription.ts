@@ -19,8 +19,9 @@ const UNCERTAIN = { version: '' };
  * 3. After a NACK of several resources the delta variant sends them one by one. That finds the faulty one, and delivers the others.
  */
 export class Subscription {
-  /** The resources that exist for this proxy. */
-  available: ResourcesByName = new Map();
+  #available: ResourcesByName = new Map();
+  /** True from when the proxy was found to have exactly what it should, until anything changes. A change mostly concerns only one kind. */
+  #isSettled = false;
   readonly #kind: ResourceKind;
   readonly #variant: AdsVariant;
   readonly #names = new Set<string>();
@@ -38,12 +39,22 @@ export class Subscription {
     this.#variant = variant;
   }
 
+  /** The resources that exist for this proxy. */
+  get available(): ResourcesByName {
+    return this.#available;
+  }
+
+  set available(resources: ResourcesByName) {
+    this.#isSettled &&= resources === this.#available;
+    this.#available = resources;
+  }
+
   get isAsked(): boolean {
     return this.#phase !== 'unasked';
   }
 
   get canSend(): boolean {
-    return this.isAsked && this.#pending === undefined;
+    return this.isAsked && this.#pending === undefined && !this.#isSettled;
   }
 
   /** True when the proxy treats the next response as the complete set, so that no resource may be left out of it. */
@@ -71,6 +82,7 @@ export class Subscription {
 
   /** @returns whether the request answers the pending response. @throws LictorError `too-large` */
   receive(request: AdsRequest): boolean {
+    this.#isSettled = false;
     const answered = this.#pending?.nonce === request.nonce ? this.#pending : undefined;
     if (answered !== undefined) {
       this.#pending = undefined;
@@ -86,6 +98,7 @@ export class Subscription {
 
   /** Makes these resources due even when the proxy has their present version, or has rejected it. */
   forceResend(names: readonly string[]): void {
+    this.#isSettled &&= names.length === 0;
     for (const name of names) if (this.wants(name)) this.#forced.add(name);
   }
 
@@ -103,11 +116,13 @@ export class Subscription {
 
   /** True when the proxy has accepted the present version of all that it wants. */
   isCurrent(): boolean {
+    if (this.#isSettled) return true;
     return this.#pending === undefined && this.#wanted().every(({ name, version }) => this.versionOf(name) === version);
   }
 
   /** The size of the names and versions that the proxy has reported and that match no resource. The others are bounded by the resources. */
   unknownBytes(): number {
+    if (this.#isSettled) return 0;
     let bytes = 0;
     const countName = (name: string): void => {
       if (name !== WILDCARD_NAME && !this.available.has(name)) bytes += BYTES_PER_TEXT + name.length;
@@ -126,6 +141,7 @@ export class Subscription {
   }
 
   rejections(): Rejection[] {
+    if (this.#rejected.size === 0) return [];
     const names = [...this.#rejected.keys()].filter((name) => this.isRejected(name));
     const byDetail = Map.groupBy(names, (name) => this.#rejected.get(name)!.detail);
     return [...byDetail].map(([detail, group]) => ({ kind: this.#kind, names: group, detail }));
@@ -135,7 +151,10 @@ export class Subscription {
   send(due: readonly EncodedResource[], obsolete: readonly string[], nonce: string): AdsResponse | undefined {
     // A proxy that is told that a name does not exist stops waiting for it.
     const removed = [...new Set([...obsolete, ...[...this.#forced].filter((name) => !this.available.has(name))])];
-    if (due.length + removed.length === 0 && !(this.#isRoot && this.#phase === 'asked')) return undefined;
+    if (due.length + removed.length === 0 && !(this.#isRoot && this.#phase === 'asked')) {
+      this.#isSettled = this.#forced.size === 0 && this.isCurrent() && this.unknownBytes() === 0;
+      return undefined;
+    }
     const resources = this.#variant === 'delta' ? this.#isolateSuspects(due) : this.#isRoot ? this.#wholeState(removed) : due;
     for (const name of [...removed, ...resources.map((resource) => resource.name)]) this.#forced.delete(name);
     this.#phase = 'answered';

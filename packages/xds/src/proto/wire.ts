@@ -1,4 +1,4 @@
-import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { WireType } from '@bufbuild/protobuf/wire';
 import { LictorError } from '@lictor/protocol';
 import { FieldReader, type ReadValue } from './field-reader.ts';
 import { decodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
@@ -58,7 +58,12 @@ export function encodeField<Name extends MessageName>(name: Name, field: keyof P
 }
 
 export function lengthDelimited(number: number, value: Uint8Array): Uint8Array {
-  return new BinaryWriter().tag(number, WireType.LengthDelimited).bytes(value).finish();
+  return Buffer.concat([Uint8Array.from([...varintOf(number * 8 + WireType.LengthDelimited), ...varintOf(value.length)]), value]);
+}
+
+/** The library's writer allocates a buffer of its own for each use, which costs more than the rest of a small response. */
+function varintOf(value: number): readonly number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varintOf(value >>> 7)];
 }
 
 /** On the wire each entry of a map is a message of two fields. */

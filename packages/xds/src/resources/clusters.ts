@@ -2,19 +2,8 @@ import { isIP } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh/internal';
 import type { ChainLoadBalancer } from '@lictor/protocol';
-import type { MeshEndpoint } from '@lictor/protocol/internal';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
-import type { ResourceSet } from './resource-set.ts';
-
-type Instance = Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>;
-
-/** An instance as Envoy lists it. An unhealthy one gets no traffic, and only counts in the statistics. */
-export interface Member extends Instance {
-  readonly isUnhealthy?: boolean;
-}
-
-/** Groups of instances. A group gets traffic while those before it have no healthy instance. */
-type Tiers = readonly (readonly Member[])[];
+import type { Instance, Member, ResourceSet, Tiers } from './resource-set.ts';
 
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 /** Envoy otherwise sends traffic to all instances, the unhealthy ones included, when fewer than half are healthy. */
@@ -40,8 +29,7 @@ export function membersOf<T extends Instance>(healthy: readonly T[], unhealthy: 
 export function addCluster(set: ResourceSet, name: string, tiers: Tiers, fields: Cluster): string {
   const members = tiers.flat();
   if (members.every(({ Host }) => isIP(Host) !== 0)) {
-    set.add('endpoints', name, loadAssignment(tiers));
-    return set.add('clusters', name, { type: 'EDS', eds_cluster_config: { eds_config: set.ads }, ...fields, common_lb_config: NO_PANIC });
+    return addDiscoveredCluster(set, name, loadAssignment(tiers), fields);
   }
   const isSingle = members.length === 1 && members[0]?.isUnhealthy !== true;
   const isStrict = !isSingle || set.config.text('envoy_dns_discovery_type')?.toLowerCase() === 'strict_dns';
@@ -54,6 +42,11 @@ export function addCluster(set: ResourceSet, name: string, tiers: Tiers, fields:
     ...fields,
     common_lb_config: NO_PANIC,
   });
+}
+
+export function addDiscoveredCluster(set: ResourceSet, name: string, endpoints: Resource<'endpoints'>, fields: Cluster): string {
+  set.add('endpoints', name, endpoints);
+  return set.add('clusters', name, { type: 'EDS', eds_cluster_config: { eds_config: set.ads }, ...fields, common_lb_config: NO_PANIC });
 }
 
 /** Adds a cluster with one address that does not come from the catalog. */

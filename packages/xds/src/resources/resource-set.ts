@@ -1,8 +1,38 @@
 import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh/internal';
 import { decode } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { type ProtoMessage, protoDuration, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
+import type { MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type Cluster, type ProtoMessage, protoDuration, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
 import { ClusterNames } from './cluster-names.ts';
+
+export type Instance = Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>;
+
+/** An instance as Envoy lists it. An unhealthy one gets no traffic, and only counts in the statistics. */
+export interface Member extends Instance {
+  readonly isUnhealthy?: boolean;
+}
+
+/** Groups of instances. A group gets traffic while those before it have no healthy instance. */
+export type Tiers = readonly (readonly Member[])[];
+
+/** The instances of one target of an upstream. */
+export interface TargetMembers {
+  readonly endpoints: Resource<'endpoints'>;
+  /** All that clusters take from the instances. While it stays equal, a change of them concerns only `endpoints`. */
+  readonly forCluster: {
+    /** The instances, if the cluster has to list them itself. */
+    readonly withHostNames: Tiers | undefined;
+    readonly hasHealthy: boolean;
+    readonly ejection: Cluster['outlier_detection'];
+    readonly ejectionWithFailover: Cluster['outlier_detection'];
+  };
+}
+
+/** A cluster that was built from the instances of an upstream. */
+export interface MembersUse {
+  readonly upstreamId: string;
+  readonly members: TargetMembers;
+  readonly find: (upstream: UpstreamSnapshot) => TargetMembers;
+}
 
 const NO_MESH_ENTRY = decode(meshSchema, {});
 
@@ -20,6 +50,8 @@ export class ResourceSet {
   /** Returns the CAs that verify servers on the internet, as PEM. */
   readonly publicRoots: () => readonly string[];
   readonly clusterNames: ClusterNames;
+  /** Undefined once the instances of an upstream have gone into a resource in another way. */
+  membersUses: MembersUse[] | undefined = [];
   readonly #warnings = new Set<string>();
   readonly #byKind: { readonly [Kind in ResourceKind]: Map<string, Resource<Kind>> } = {
     secrets: new Map(),
@@ -46,8 +78,10 @@ export class ResourceSet {
 
   /** Returns the name. Of two resources with one name the first stays, as when two upstreams lead to the same target. */
   add<Kind extends ResourceKind>(kind: Kind, name: string, fields: NoInfer<Resource<Kind>>): string {
-    const named = { [kind === 'endpoints' ? 'cluster_name' : 'name']: name };
-    if (!this.#byKind[kind].has(name)) this.#byKind[kind].set(name, { ...named, ...fields });
+    const key = kind === 'endpoints' ? 'cluster_name' : 'name';
+    // A resource that has its name already stays the same object, by which the encoder knows one that proxies share.
+    const isNamed = kind === 'endpoints' && key in fields;
+    if (!this.#byKind[kind].has(name)) this.#byKind[kind].set(name, isNamed ? fields : { [key]: name, ...fields });
     return name;
   }
 

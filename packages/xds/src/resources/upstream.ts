@@ -1,11 +1,4 @@
-import {
-  DEFAULT_CONNECT_TIMEOUT_MS,
-  localityTiers,
-  OpaqueConfig,
-  readUpstreamSettings,
-  type UpstreamSettings,
-  type Warn,
-} from '@lictor/mesh/internal';
+import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, readUpstreamSettings, type UpstreamSettings, type Warn } from '@lictor/mesh/internal';
 import { type ChainTarget, type DiscoveryChain, parseDuration, type ResolverNode } from '@lictor/protocol';
 import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 import {
@@ -18,18 +11,10 @@ import {
   type TransportSocket,
 } from '../proto/index.ts';
 import type { ClusterName } from './cluster-names.ts';
-import {
-  addCluster,
-  balancerOptions,
-  ejectionLimits,
-  loadAssignment,
-  type Member,
-  membersOf,
-  NO_PANIC,
-  protocolOptions,
-} from './clusters.ts';
+import { addCluster, addDiscoveredCluster, balancerOptions, loadAssignment, membersOf, NO_PANIC, protocolOptions } from './clusters.ts';
 import { readEscapeHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
+import { targetMembers } from './target-members.ts';
 import { backendTls, importTls, outboundTls } from './tls.ts';
 
 /** One upstream of a snapshot, with the names and the clusters that it has in Envoy. */
@@ -67,6 +52,7 @@ export class EnvoyUpstream {
     this.chain = snapshot.Chain;
     this.config = new OpaqueConfig(snapshot.Config, this.warn);
     this.settings = readUpstreamSettings(snapshot, this.warn);
+    if (this.#isQuery || snapshot !== set.snapshot.Upstreams[id]) set.membersUses = undefined;
     if (snapshot.Error !== '') this.warn(snapshot.Error);
   }
 
@@ -116,16 +102,21 @@ export class EnvoyUpstream {
   }
 
   #addTarget({ name, statName }: ClusterName, target: ChainTarget, node: ResolverNode, hasFailover: boolean): string {
-    const members = this.#membersOf(target);
-    return addCluster(this.#set, name, localityTiers(target, members, this.#set.snapshot.Locality), {
+    const set = this.#set;
+    const find = targetMembers(name, target, set.snapshot.Locality, this.settings.outliers.maxEjectionPercent);
+    const members = find(this.#snapshot);
+    const { withHostNames, ejection, ejectionWithFailover } = members.forCluster;
+    set.membersUses?.push({ upstreamId: this.#id, members, find });
+    const fields: Cluster = {
       alt_stat_name: statName === name ? undefined : statName,
       connect_timeout: protoDuration(parseDuration(target.ConnectTimeout) || DEFAULT_CONNECT_TIMEOUT_MS),
       circuit_breakers: circuitBreakers(this.settings),
-      outlier_detection: outlierDetection(this.settings, members, hasFailover),
+      outlier_detection: { ...outlierDetection(this.settings), ...(hasFailover ? ejectionWithFailover : ejection) },
       transport_socket: this.#tlsOf(target),
       ...protocolOptions(this.chain.Protocol),
       ...balancerOptions(node.LoadBalancer),
-    });
+    };
+    return withHostNames ? addCluster(set, name, withHostNames, fields) : addDiscoveredCluster(set, name, members.endpoints, fields);
   }
 
   /** The user's cluster gets the mesh's TLS, and the service's instances if it asks for discovery. */
@@ -135,16 +126,14 @@ export class EnvoyUpstream {
     const { name = defaultName, eds_cluster_config: discovery } = custom;
     const secured = { ...custom, transport_socket: this.#tlsOf(target) };
     if (discovery === undefined) return this.#set.add('clusters', name, secured);
-    this.#set.add('endpoints', discovery.service_name ?? name, loadAssignment([this.#membersOf(target)]));
+    const members = membersOf(this.#endpointsOf(target), this.#snapshot.Unhealthy?.[target.ID]);
+    this.#set.membersUses = undefined;
+    this.#set.add('endpoints', discovery.service_name ?? name, loadAssignment([members]));
     return this.#set.add('clusters', name, { ...secured, common_lb_config: { ...NO_PANIC, ...custom.common_lb_config } });
   }
 
   #endpointsOf(target: ChainTarget): readonly MeshEndpoint[] {
     return this.#snapshot.Endpoints[target.ID] ?? [];
-  }
-
-  #membersOf(target: ChainTarget): readonly (MeshEndpoint & Member)[] {
-    return membersOf(this.#endpointsOf(target), this.#snapshot.Unhealthy?.[target.ID]);
   }
 
   #clusterName(target: ChainTarget): ClusterName {
@@ -175,7 +164,7 @@ function circuitBreakers({ limits }: UpstreamSettings): Cluster['circuit_breaker
   return { thresholds: [threshold] };
 }
 
-function outlierDetection({ outliers }: UpstreamSettings, members: readonly Member[], hasFailover: boolean): Cluster['outlier_detection'] {
+function outlierDetection({ outliers }: UpstreamSettings): Cluster['outlier_detection'] {
   return {
     consecutive_5xx: outliers.maxFailures,
     enforcing_consecutive_5xx: Math.round(outliers.enforcingPercent),
@@ -183,6 +172,5 @@ function outlierDetection({ outliers }: UpstreamSettings, members: readonly Memb
     enforcing_consecutive_gateway_failure: Math.round(outliers.enforcingGatewayPercent),
     base_ejection_time: protoDuration(outliers.baseEjectionMs),
     interval: protoDuration(outliers.intervalMs),
-    ...ejectionLimits(members, outliers.maxEjectionPercent, hasFailover),
   };
 }

@@ -49,10 +49,10 @@ function serverJson(server: AutopilotServer): object {
     LastIndex: server.LastIndex,
     Healthy: server.Healthy,
     StableSince: rfc3339(server.StableSince),
-    ReadReplica: false,
+    ReadReplica: server.ReadReplica === true,
     Status: server.Status,
     Meta: server.Meta,
-    NodeType: 'voter',
+    NodeType: server.ReadReplica === true ? 'read-replica' : 'voter',
   };
 }
 

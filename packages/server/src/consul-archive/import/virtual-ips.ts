@@ -1,5 +1,4 @@
-import type { Steps } from '@lictor/base';
-import { sameValue } from '../../fsm/catalog/same-content.ts';
+import { sameValue, type Steps } from '@lictor/base';
 import { withVirtualIp } from '../../fsm/catalog/services.ts';
 import { assignVirtualIp, holdsVirtualIp } from '../../fsm/catalog/virtual-ips.ts';
 import { CommandFailure } from '../../fsm/types.ts';

@@ -1,9 +1,9 @@
+import { sameValue } from '@lictor/base';
 import { validateWeights } from '@lictor/mesh/internal';
 import { type HealthCheck, type Node, type NodeService, schema } from '@lictor/protocol';
 import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
 import type { CheckGroup } from '../../state/tables/checks.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
-import { sameValue } from './same-content.ts';
 
 /**
  * Builds every catalog row. All rows of a table have their fields in one order (one V8 hidden class), and common values are shared between

@@ -1,3 +1,4 @@
+import { sameValue } from '@lictor/base';
 import { validateServiceMeta } from '@lictor/mesh/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { meshServiceOf, type ServiceRow, serviceKey, servicesTable } from '../../state/tables/services.ts';
@@ -6,7 +7,7 @@ import { featureLevelOf } from '../features.ts';
 import { CommandFailure } from '../types.ts';
 import { syncChecks, MISSING_NODE, removeCheckGroup } from './checks.ts';
 import { makeServiceRow, NO_PROXY, type ServiceFields } from './rows.ts';
-import { sameContent, sameValue } from './same-content.ts';
+import { sameContent } from './same-content.ts';
 import { assignVirtualIp, releaseVirtualIp } from './virtual-ips.ts';
 
 /** The tagged address that holds the virtual IP of a mesh service, as in Consul. */

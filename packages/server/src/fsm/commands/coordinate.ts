@@ -1,10 +1,10 @@
+import { sameValue } from '@lictor/base';
 import { type NodeCoordinate, schema } from '@lictor/protocol';
 import { nodeCoordinate } from '@lictor/protocol/internal';
 import { coordinateKey, coordinatesTable } from '../../state/tables/coordinates.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { isName } from '../catalog/guards.ts';
-import { sameValue } from '../catalog/same-content.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import type { CommandHandlers } from '../types.ts';
 

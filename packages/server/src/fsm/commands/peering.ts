@@ -1,3 +1,4 @@
+import { sameValue } from '@lictor/base';
 import { LictorError, schema } from '@lictor/protocol';
 import { rowKey } from '../../state/tables/keys.ts';
 import {
@@ -17,7 +18,6 @@ import {
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { exportedInstance, ImportedCatalog, importedSize } from '../catalog/imported.ts';
-import { sameValue } from '../catalog/same-content.ts';
 import type { CommandHandlers } from '../types.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 

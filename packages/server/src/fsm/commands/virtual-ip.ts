@@ -1,8 +1,7 @@
-import { isObject } from '@lictor/base';
+import { isObject, sameValue } from '@lictor/base';
 import type { ManualIpsReply } from '@lictor/protocol/internal';
 import { virtualIpKey, virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import type { StateTxn } from '../../state/types.ts';
-import { sameValue } from '../catalog/same-content.ts';
 import { nonThrowingHandler } from './non-throwing-handler.ts';
 import type { CommandHandlers } from '../types.ts';
 

@@ -1,3 +1,4 @@
+import { sameValue } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { requireAccess } from '@lictor/mesh/internal';
 import {
@@ -15,7 +16,6 @@ import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
 import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
 import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';
-import { sameValue } from '../../fsm/catalog/same-content.ts';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';

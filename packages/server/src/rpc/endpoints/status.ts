@@ -20,8 +20,8 @@ export function createStatusAsyncReads(
   };
   const raftStats: AsyncReadEndpoint<'Status.RaftStats'> = async () => {
     const stats = consensus.stats();
-    const votes = consensus.configuration().Servers.some(({ ID, Voter }) => ID === stats.id && Voter);
-    return { index: 1, value: { ...stats, isReady: votes && consensus.leaderId !== '' && consensus.isCatchingUp !== true } };
+    const isMember = consensus.configuration().Servers.some(({ ID, Voter }) => ID === stats.id && (Voter || stats.isReadReplica === true));
+    return { index: 1, value: { ...stats, isReady: isMember && consensus.leaderId !== '' && consensus.isCatchingUp !== true } };
   };
   return { 'Status.Leader': leader, 'Status.Peers': peers, 'Status.RaftStats': raftStats } satisfies AsyncReadEndpoints;
 }

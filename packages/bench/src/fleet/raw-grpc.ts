@@ -9,7 +9,7 @@ import {
 
 export const DELTA_ADS = '/envoy.service.discovery.v3.AggregatedDiscoveryService/DeltaAggregatedResources';
 export const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
-export const GRPC = {
+export const GRPC_STATUS = {
   none: -1,
   ok: 0,
   invalid: 3,
@@ -46,7 +46,7 @@ export class RawCall {
         .on('response', onHeaders)
         .on('trailers', onHeaders)
         .on('error', () => undefined);
-      this.stream.on('close', () => resolve({ code: GRPC.none, details: '' }));
+      this.stream.on('close', () => resolve({ code: GRPC_STATUS.none, details: '' }));
     });
     let parts: Buffer[] = [];
     let missingBytes = 0;

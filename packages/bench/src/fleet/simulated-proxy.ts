@@ -1,17 +1,12 @@
 import type { ClientHttp2Session } from 'node:http2';
-import {
-  decodeMessage,
-  decodeUntrusted,
-  encodeMessage,
-  type ProtoMessage,
-  RESOURCE_TYPES,
-  type ResourceKind,
-} from '../../../packages/xds/src/index.ts';
-import type { Resource } from '../../../packages/xds/src/proto/index.ts';
+import { decodeMessage, encodeMessage, type ProtoMessage, RESOURCE_TYPES, type ResourceKind, type Resources } from '@lictor/xds';
+import { decodeUntrusted } from '@lictor/xds/internal';
 import { connectGrpc, DELTA_ADS, framed, RawCall } from './raw-grpc.ts';
 
 const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
 const RESPONSE = 'envoy.service.discovery.v3.DeltaDiscoveryResponse';
+
+type Resource<Kind extends ResourceKind> = NonNullable<Resources[Kind]>[number];
 
 export interface SimulatedProxyOptions {
   readonly id: string;
@@ -29,6 +24,8 @@ export interface SimulatedProxyOptions {
 export class SimulatedProxy {
   readonly call: RawCall;
   responseCount = 0;
+  /** The number of resources that the server has taken away. */
+  removedCount = 0;
   /** The last response with endpoints, still encoded. */
   endpoints: Buffer = Buffer.alloc(0);
   readonly #session: ClientHttp2Session;
@@ -54,7 +51,8 @@ export class SimulatedProxy {
 
   #receive(bytes: Buffer): void {
     this.responseCount += 1;
-    const { type_url, nonce } = decodeUntrusted(RESPONSE, bytes, ['resources']);
+    const { type_url, nonce, removed_resources = [] } = decodeUntrusted(RESPONSE, bytes, ['resources']);
+    this.removedCount += removed_resources.length;
     if (type_url === urlOf('endpoints')) this.endpoints = bytes;
     if (type_url === urlOf('clusters') || type_url === urlOf('listeners')) {
       const { resources = [] } = decodeMessage(RESPONSE, bytes);
