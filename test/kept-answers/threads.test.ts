@@ -1,31 +1,14 @@
-import { Agent, get } from 'node:http';
-import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { canMoveSockets } from '../../packages/base/src/system/index.ts';
 import { until } from '../support/process.ts';
 import { Users } from './trials.ts';
 
-const READERS = 8;
-
-describe.runIf(canMoveSockets())('an agent with worker threads', () => {
+describe.runIf(process.platform === 'linux' && canMoveSockets())('an agent with worker threads', () => {
   let users: Users;
   beforeAll(async () => {
     users = await Users.start({ LICTOR_THREADS: '2-2' });
   });
   afterAll(() => users.agent.stop());
-
-  /** Returns a function that reads over one connection of its own. */
-  function createReader(path: string, token: string): () => Promise<string> {
-    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-    onTestFinished(() => agent.destroy());
-    const options = { agent, headers: { 'X-Consul-Token': token } };
-    return () =>
-      new Promise((resolve, reject) => {
-        get(`http://${users.agent.address}/v1/${path}`, options, (response) => {
-          resolve(text(response).then((body) => `${response.statusCode} ${body}`));
-        }).on('error', reject);
-      });
-  }
 
   async function answersOfThreads(): Promise<number> {
     return Number(/^consul_runtime_worker_answers (\d+)/m.exec(await users.get('agent/metrics?format=prometheus'))?.[1]);
@@ -40,41 +23,31 @@ describe.runIf(canMoveSockets())('an agent with worker threads', () => {
     }, 'threads answer');
   }
 
-  it('gives no reader a value older than the last acknowledged write', async () => {
-    const { token } = await users.createReader();
-    let acknowledged = 0;
-    let isOver = false;
-    await users.put('kv/counter', '0');
-    const readers = Array.from({ length: READERS }, async () => {
-      const read = createReader('kv/counter?raw', token);
-      while (!isOver) {
-        const before = acknowledged;
-        expect(Number(/^200 (\d+)$/.exec(await read())?.[1])).toBeGreaterThanOrEqual(before);
-      }
-    });
-    const writer = async (): Promise<void> => {
-      const read = createReader('kv/counter?raw', token);
-      for (let value = 1; value <= 4; value++) {
-        await untilThreadsAnswer(read);
-        await users.put('kv/counter', String(value));
-        acknowledged = value;
-      }
-    };
-    await Promise.all([...readers, writer().finally(() => (isOver = true))]);
-  });
-
-  it('refuses the next read after a permission is gone', async () => {
+  /** Registers a service that DNS may read, and looks it up until the threads answer for it. */
+  async function serveInThreads(service: string): Promise<{ readonly policy: string }> {
     const { token, policy } = await users.createReader();
-    await users.put('kv/permitted', 'x');
-    const read = createReader('kv/permitted', token);
-    await untilThreadsAnswer(read);
-    await users.put(`acl/policy/${policy}`, '', 'DELETE');
-    expect(await read()).toMatch(/^403/);
+    await users.setAgentToken('dns', token);
+    await users.register(service, 1);
+    await untilThreadsAnswer(() => users.lookUp(service));
+    return { policy };
+  }
+
+  const answersFor = async (service: string) => new Set(await Array.fromAsync({ length: 20 }, () => users.lookUp(service)));
+
+  it('gives no resolver an answer older than the last acknowledged write', async () => {
+    await serveInThreads('failing');
+    await users.register('failing', 1, 'critical');
+    expect(await answersFor('failing')).toEqual(new Set(['ENOTFOUND']));
   });
 
-  it('stops with a connection in a thread', async () => {
-    const { token } = await users.createReader();
-    await untilThreadsAnswer(createReader('catalog/nodes', token));
+  it('refuses the next question after a permission is gone', async () => {
+    const { policy } = await serveInThreads('permitted');
+    await users.put(`acl/policy/${policy}`, '', 'DELETE');
+    expect(await answersFor('permitted')).toEqual(new Set(['ENOTFOUND']));
+  });
+
+  it('stops while its threads answer', async () => {
+    await serveInThreads('last');
     await users.agent.process.stop();
     expect(users.agent.process.output).toMatch(/Exit code/);
     expect(users.agent.process.output).not.toMatch(/did not stop|thread has failed/);

@@ -51,16 +51,18 @@ describe('a server with limits.request_limits', () => {
     expect(answers.filter((answer) => answer === '200 value').length).toBeLessThanOrEqual(allowed);
   });
 
-  it.runIf(canMoveSockets())('counts every answer of its worker threads', async () => {
+  it.runIf(process.platform === 'linux' && canMoveSockets())('counts every answer of its worker threads', async () => {
     await limit('mode = "permissive" read_rate = 0');
     const answersOfThreads = (): Promise<number> => metric(/^consul_runtime_worker_answers (\d+)/m);
     const wanted = (await answersOfThreads()) + 100;
     let reads = 0;
     await until(async () => {
-      for (let round = 0; round < 10; round++, reads += 20) expect(new Set(await readMany())).toEqual(new Set(['200 value']));
+      for (let round = 0; round < 200; round++, reads++) expect(await users.lookUp('web')).toBe('10.0.0.1');
       return (await answersOfThreads()) >= wanted;
     }, 'threads answer');
     // A request that a thread hands back after its answer was vouched for counts twice.
-    expect(await metric(/^consul_rpc_rate_limit_exceeded\{.*op="KVS.Get",mode="permissive"\} (\d+)/m)).toBeGreaterThanOrEqual(reads);
+    expect(await metric(/^consul_rpc_rate_limit_exceeded\{.*op="Health.ServiceNodes",mode="permissive"\} (\d+)/m)).toBeGreaterThanOrEqual(
+      reads,
+    );
   });
 });

@@ -1,5 +1,5 @@
-import { type ApiDeps, type DnsDeps, startGrpcApi } from '@lictor/api';
-import { ListenerThreads, SharedDns, startSharedHttpApi } from '@lictor/api/internal';
+import { type ApiDeps, type DnsDeps, startGrpcApi, startHttpApi } from '@lictor/api';
+import { ListenerThreads, SharedDns } from '@lictor/api/internal';
 import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
 import type { Agent, LogHub } from '@lictor/client-agent';
@@ -39,7 +39,7 @@ export async function startListeners(parts: ServedParts, deps: ListenerDeps, thr
   const shared = threads && new ListenerThreads({ ...deps, threads, logger: deps.logger.named('threads') });
   const apiDeps = { ...deps, audit: startAudit(parts.agent, deps) };
   const grpcPorts = await startGrpc(parts, apiDeps);
-  await startHttp(parts, grpcPorts, apiDeps, shared);
+  await startHttp(parts, grpcPorts, apiDeps);
   await startDns(parts, deps, shared);
   shared?.start();
   deps.onStop(() => shared?.stop());
@@ -74,7 +74,6 @@ async function startHttp(
   { agent, role, logs, surveyAgents }: ServedParts,
   grpcPorts: GrpcPorts,
   { onStop, logger, ...deps }: ApiListenerDeps,
-  threads: ListenerThreads | undefined,
 ): Promise<void> {
   const apiDeps: ApiDeps = {
     ...agent,
@@ -89,7 +88,7 @@ async function startHttp(
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
     stats: () => collectStats(agent, role.stats()),
   };
-  const http = await startSharedHttpApi(apiDeps, threads);
+  const http = await startHttpApi(apiDeps);
   onStop(() => http.close(DRAIN_MS));
   for (const { scheme, host, port, socketPath } of http.addresses) {
     logger.info('Starting server', {

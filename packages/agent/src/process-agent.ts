@@ -55,7 +55,7 @@ export interface ProcessAgentOptions {
   readonly service?: ServiceNotifier | undefined;
   /** The clock, the network links and the disks that the agent uses. Default: those of this machine. */
   readonly machine?: SystemAdapters;
-  /** The worker threads of the `lictor` command, which share the ports of HTTP and DNS under load. Default: none. */
+  /** The worker threads of the `lictor` command, which share the ports of DNS under load. Default: none. */
   readonly threads?: Threads | undefined;
   /** Cancels a start that waits for settings or for a first certificate. Default: the start waits without a limit. */
   readonly signal?: AbortSignal;

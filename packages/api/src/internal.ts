@@ -4,7 +4,6 @@ export type { GrpcCall } from './grpc/call.ts';
 export { createSniService } from './grpc/sni-service.ts';
 export type { SniService } from './grpc/tls-port.ts';
 export { SharedDns } from './dns/threads/shared-dns.ts';
-export { startSharedHttpApi } from './http/server.ts';
 export { runListenerThread } from './listener-thread.ts';
 export { ListenerThreads } from './threads/listener-threads.ts';
 export { createSplitDnsHandler } from './dns/split.ts';

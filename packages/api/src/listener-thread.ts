@@ -2,14 +2,11 @@ import type { MessagePort } from 'node:worker_threads';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import type { DnsSetup } from './dns/threads/messages.ts';
 import { serveDatagrams } from './dns/threads/serve-datagrams.ts';
-import type { HttpSetup } from './http/threads/messages.ts';
-import { serveReaders } from './http/threads/serve-readers.ts';
 import type { ListenerOrder } from './threads/listener-threads.ts';
 
 /** The program of an agent's worker thread. It serves each listener that `ListenerThreads` names over the port. */
 export function runListenerThread(threadPort: MessagePort, clock = systemClock, random = systemRandom): void {
-  threadPort.on('message', ({ setup, port }: ListenerOrder<HttpSetup | DnsSetup>) => {
-    if (setup.kind === 'http') serveReaders(setup, port, clock);
-    else void serveDatagrams(setup, port, clock, random);
+  threadPort.on('message', ({ setup, port }: ListenerOrder<DnsSetup>) => {
+    void serveDatagrams(setup, port, clock, random);
   });
 }

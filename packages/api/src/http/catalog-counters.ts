@@ -47,9 +47,9 @@ export class RouteCounters {
   }
 
   /** Counts requests that got a kept answer. */
-  countKept(requests: number): void {
-    this.#begun(requests);
-    this.#succeeded(requests);
+  countKept(): void {
+    this.#begun(1);
+    this.#succeeded(1);
   }
 }
 

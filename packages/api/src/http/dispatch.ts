@@ -8,8 +8,8 @@ import type { BlockingRequests } from './blocking-requests.ts';
 import { createRouteCounters, type RouteCounters } from './catalog-counters.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
-import type { RequestHead, RequestMessage, Responder } from './exchange.ts';
-import { KeptReplies, type KeptReply, type ReplyRecording } from './kept-replies.ts';
+import type { RequestMessage, Responder } from './exchange.ts';
+import { KeptReplies, type ReplyRecording } from './kept-replies.ts';
 import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
@@ -80,28 +80,8 @@ export class Dispatcher {
     return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
   }
 
-  /** Returns the kept reply to a GET, if a worker thread may send it to so many requests now. It never throws. */
-  keptForThreads(request: RequestHead, vouchesFor: number): KeptReply | undefined {
-    try {
-      // A thread writes its own date, and no log.
-      return this.#currentSettings().hasOwnDate || this.#log.logsReads ? undefined : this.#kept.find(request, { vouchesFor });
-    } catch {
-      // The request comes back to `serveApi`, which reports the error.
-      return undefined;
-    }
-  }
-
-  /** Measures the GETs of an endpoint that a worker thread has answered. */
-  measureReads(path: string, count: number, meanMs: number): void {
-    const endpoint = this.#router.find(path);
-    if (endpoint === undefined) return;
-    this.#countKept(endpoint, count);
-    const labels = endpoint.labels.get('GET');
-    for (let left = count; left > 0; left--) this.#deps.metrics.addSample('api.http', meanMs, labels);
-  }
-
-  #countKept(endpoint: Endpoint, requests: number): void {
-    this.#counters.get(endpoint.routes.get('GET'))?.countKept(requests);
+  #countKept(endpoint: Endpoint): void {
+    this.#counters.get(endpoint.routes.get('GET'))?.countKept();
   }
 
   #guarded<Result>(connection: { destroy(): void }, serve: () => Result): Result | undefined {
@@ -122,7 +102,7 @@ export class Dispatcher {
     const kept = method === 'GET' ? this.#kept.find(message) : undefined;
     if (kept !== undefined) {
       responder.send(kept.answer, this.#blocking.isStopping);
-      this.#countKept(kept.endpoint, 1);
+      this.#countKept(kept.endpoint);
       this.#finish(kept.endpoint, { message, method, target: kept.target }, startedMs);
       return true;
     }
@@ -245,7 +225,7 @@ export class Dispatcher {
       const confirming = isPureRead ? this.#kept.confirm(request) : undefined;
       const confirmed = confirming && (await confirming);
       if (confirmed !== undefined) {
-        this.#countKept(endpoint, 1);
+        this.#countKept(endpoint);
         if (!responder.isGone) responder.send(confirmed.answer, this.#blocking.isStopping);
         return;
       }

@@ -1,5 +1,5 @@
 import type { Secret } from '@lictor/protocol';
-import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
+import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
 import { RecordedReads } from '../kept/recorded-reads.ts';
 import type { ApiDeps } from './deps.ts';
 import type { RequestHead } from './exchange.ts';
@@ -36,8 +36,8 @@ export class KeptReplies {
   }
 
   /** Returns the reply that the route would make now, if it is kept. */
-  find(message: RequestHead, purpose: Purpose = 'send'): KeptReply | undefined {
-    const kept = this.#answers.use(keyOf(message), purpose, (reply) => this.#fits(reply, message));
+  find(message: RequestHead): KeptReply | undefined {
+    const kept = this.#answers.use(keyOf(message), 'send', (reply) => this.#fits(reply, message));
     if (kept === undefined) return undefined;
     const lastContactMs = Math.trunc(kept.validity.lastContactMs());
     if (lastContactMs !== kept.lastContactMs) {

@@ -23,11 +23,6 @@ export class RequestLog {
     this.#logger = logger;
   }
 
-  /** True when each read gets a line. */
-  get logsReads(): boolean {
-    return this.#logger.isEnabled?.('trace') !== false;
-  }
-
   finished(request: LoggedRequest, tookMs: number, isRead: boolean): void {
     const level = isRead ? 'trace' : 'debug';
     if (this.#logger.isEnabled?.(level) === false) return;

@@ -1,15 +1,11 @@
 import { AgentTlsStore, loadAgentTls } from '@lictor/config';
-import type { ListenerThreads } from '../threads/listener-threads.ts';
 import type { ApiDeps } from './deps.ts';
 import { ConnectionCap } from './connection-cap.ts';
 import { DirectConnections } from './direct/connections.ts';
 import { Dispatcher } from './dispatch.ts';
-import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
 import { type BoundAddress, maxHeaderBytesOf, openListeners } from './listeners.ts';
 import { createRoutes } from './routes.ts';
 import { BlockingRequests } from './blocking-requests.ts';
-import { httpOriginals } from './threads/http-originals.ts';
-import { LentReaders } from './threads/lent-readers.ts';
 
 /** The running HTTP API. */
 export interface HttpApi {
@@ -27,24 +23,18 @@ const DRAIN_MS = 5_000;
  * Starts the HTTP API. Nothing stays open after an error.
  * @throws LictorError `unavailable` when an address cannot be bound, `invalid-argument` for TLS files that cannot be used
  */
-export function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
-  return startSharedHttpApi(deps, undefined);
-}
-
-/** Starts the HTTP API as `startHttpApi` does. With threads, it lends them its busy readers. They must be stopped before it is closed. */
-export async function startSharedHttpApi(deps: ApiDeps, threads: ListenerThreads | undefined): Promise<HttpApi> {
+export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
   const blocking = new BlockingRequests();
   const dispatcher = new Dispatcher(deps, createRoutes(), blocking);
   const cap = new ConnectionCap(() => deps.config().http.maxConnectionsPerClient);
   const maxHeaderBytes = maxHeaderBytesOf(deps.config());
-  const lender = threads && new LentReaders(threads, KEEP_ALIVE_TIMEOUT_MS, httpOriginals(dispatcher, maxHeaderBytes));
   const direct: DirectConnections[] = [];
   const listeners = await openListeners(
     () => deps.config(),
     (request, response) => dispatcher.handle(request, response),
     (server) => {
       const serve = dispatcher.serveApi.bind(dispatcher);
-      direct.push(new DirectConnections(server, { maxHeaderBytes, serve, clock: deps.clock, lender }));
+      direct.push(new DirectConnections(server, { maxHeaderBytes, serve, clock: deps.clock }));
       cap.watch(server);
     },
     { files: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())), identity: deps.httpsIdentity },

@@ -7,7 +7,7 @@ import { type Originals, vouchFor } from './originals.ts';
 const MIN_KEPT_ANSWERS_PER_MS = 0.5;
 /** The server counts its reads in this metric. It cannot know how often a thread has sent an answer for which it has vouched once. */
 const SERVER_READS = 'rpc.query';
-/** How long the threads of a stopping agent may take to give their connections back. */
+/** How long the threads of a stopping agent may take to send their last answers. */
 const STOP_MS = 1_000;
 
 /** Tells a thread what to serve for one listener, and over which port it talks to that listener. */
@@ -23,7 +23,7 @@ export interface ListenerThreadsDeps {
   readonly metrics: Metrics;
 }
 
-/** The worker threads of an agent, which all of its HTTP and DNS listeners share. They serve kept answers, and nothing else. */
+/** The worker threads of an agent, which all of its DNS listeners share. They serve kept answers, and nothing else. */
 export class ListenerThreads {
   readonly #listeners: { readonly setup: object; open(port: MessagePort): ThreadWork }[] = [];
   readonly #pool: ThreadPool<ThreadWork>;
@@ -74,7 +74,7 @@ export class ListenerThreads {
     this.#pool.start();
   }
 
-  /** Takes all connections back and ends the threads. The listeners close afterwards, as if they had never had any. */
+  /** Ends the threads. The listeners close afterwards, as if they had never had any. */
   async stop(): Promise<void> {
     await doneWithin(this.#deps.clock, STOP_MS, Promise.all(this.#pool.workers.map((worker) => worker.drain())));
     await this.#pool.stop();

@@ -18,8 +18,6 @@ export interface CallerEvents {
 export interface CallersOptions {
   readonly program: Metered;
   readonly callers: number;
-  /** How many requests one call stands for. Default: 1. */
-  readonly requestsInCall?: number;
   /** How long a caller waits after each answer. Default: it calls again at once. */
   readonly pauseMs?: number;
   /** Computes the sample's value from the latencies. Default: the value is the rate. */
@@ -34,7 +32,7 @@ export function callersLoad(options: CallersOptions, createCaller: (events: Call
       await callers.callFor(0);
       const stop = startMeter(options.program);
       const latenciesMs = await callers.callFor(durationMs);
-      const sample = stop(latenciesMs.length * (options.requestsInCall ?? 1));
+      const sample = stop(latenciesMs.length);
       return { ...sample, value: options.valueFrom?.(latenciesMs) ?? sample.value, p99Ms: p99(latenciesMs) };
     } finally {
       callers.close();

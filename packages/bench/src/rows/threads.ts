@@ -1,26 +1,15 @@
-import { pipelinedLoad } from '../load/pipelined-load.ts';
 import { srvLoad } from '../load/srv-load.ts';
 import type { Row } from '../row.ts';
 import { DevAgent } from '../targets/dev-agent.ts';
 import { registerInstances } from './instances.ts';
-import { getCall, putKeys } from './keys.ts';
 
 const SERVICES = 40;
 const INSTANCES_EACH = 60;
 
 const SECOND_CORE = { unit: 'req/s', better: 'more', goal: { ratio: 1.6 }, peer: 'one thread', warmUpMs: 3000 } as const;
 
-/** Measurements of an agent that may start threads against one that may not. In both loads the client needs little of the machine. */
+/** Measurements of an agent that may start threads against one that may not. The client needs little of the machine. */
 export const threadRows: readonly Row[] = [
-  {
-    ...SECOND_CORE,
-    name: 'a second core: pipelined KV GET',
-    start: async (target, scope) => {
-      const agent = await DevAgent.start(target, scope);
-      await putKeys(agent.port, 1);
-      return pipelinedLoad(agent.port, getCall(0), { program: agent, callers: 32, requestsInCall: 64 });
-    },
-  },
   {
     ...SECOND_CORE,
     name: 'a second core: DNS SRV of 60 instances',

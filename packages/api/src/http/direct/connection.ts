@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isMovable, type SliceQueue, type WriteBatch } from '@lictor/base/system';
+import type { SliceQueue, WriteBatch } from '@lictor/base/system';
 import type { Responder, WholeMessage } from '../exchange.ts';
 import type { Answer } from '../reply/answer.ts';
 import { writeLong } from '../reply/write-long.ts';
@@ -22,8 +22,6 @@ export interface DirectOptions {
   readonly handOvers: SliceQueue;
   /** The lines that end the head of an answer, with the empty one. */
   readonly lastLines: (isLast: boolean) => string;
-  /** Is told when the connection's last `streak` requests all had kept answers, of which `count` are new. */
-  readonly onStreak?: ((connection: DirectConnection, streak: number, count: number) => void) | undefined;
 }
 
 /**
@@ -39,10 +37,8 @@ export class DirectConnection {
   #open: DirectResponder | undefined;
   #isServing = false;
   #isLeaving = false;
-  /** How many requests in a row were answered at once, which only kept answers are. */
-  #streak = 0;
 
-  /** @param onGone is called when the connection has closed or has left this thread's direct path */
+  /** @param onGone is called when the connection has closed or has left the direct path */
   constructor(socket: Socket, options: DirectOptions, onGone: () => void) {
     this.socket = socket;
     this.#options = options;
@@ -50,20 +46,6 @@ export class DirectConnection {
     this.#reader = new RequestReader(options.maxHeaderBytes);
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
     socket.setTimeout(options.firstRequestMs);
-  }
-
-  /** Goes on with a connection that a worker thread has served so far, and with the bytes that it has read. */
-  continueWith(unread: Buffer): void {
-    this.socket.setTimeout(this.#options.keepAliveMs);
-    this.#serve(unread);
-  }
-
-  /** Lets go of the socket, so that it can move to a worker thread. Returns false, without any effect, unless it is between two requests. */
-  release(): boolean {
-    const isIdle = this.#open === undefined && this.socket.readableLength === 0;
-    if (this.#streak === 0 || !isIdle || !isMovable(this.socket)) return false;
-    this.#leave();
-    return true;
   }
 
   /** Closes the connection after what was written, unless a request waits for its answer. */
@@ -129,13 +111,11 @@ export class DirectConnection {
     const socket = this.socket;
     let start = 0;
     let isPlain = true;
-    const streakBefore = this.#streak;
     this.#isServing = true;
     while (isPlain && start < bytes.length && this.#open === undefined && socket.writable && !socket.writableNeedDrain) {
       const request = this.#reader.read(bytes, start);
       isPlain = request !== undefined && this.#begin(request);
       if (isPlain) start = request?.end ?? start;
-      this.#streak = isPlain && this.#open === undefined ? this.#streak + 1 : 0;
     }
     this.#isServing = false;
     const hasRest = start < bytes.length && socket.writable;
@@ -143,7 +123,6 @@ export class DirectConnection {
     if (!isPlain && bytes.length >= LARGE_READ_BYTES) this.#handOverInTurn();
     else if (!isPlain) this.#handOver();
     else if (!hasRest) this.#awaitNext();
-    if (this.#streak > streakBefore) this.#options.onStreak?.(this, this.#streak, this.#streak - streakBefore);
   }
 
   #awaitNext(): void {
@@ -172,7 +151,6 @@ export class DirectConnection {
   }
 
   #leave(): void {
-    this.#streak = 0;
     this.socket.pause().setTimeout(0);
     for (const [event, listener] of this.#listeners) this.socket.off(event, listener);
     this.#onGone();

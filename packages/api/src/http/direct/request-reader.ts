@@ -3,7 +3,7 @@ import { hasAt } from '@lictor/base';
 import type { WholeMessage } from '../exchange.ts';
 
 /** A longer head is left to `node:http`, which enforces the configured limit. */
-export const MAX_HEAD_BYTES = 8192;
+const MAX_HEAD_BYTES = 8192;
 
 const REQUEST_LINE = /^(GET|PUT|POST|DELETE) (\/v1\/[\w\-.~!$&'()*+,;=:@/?%]*) HTTP\/1\.1\r$/;
 const FIELD_LINE = /^([A-Za-z][\dA-Za-z-]*):([\t -~]*)$/;
@@ -12,7 +12,7 @@ const LENGTH = /^(?:0|[1-9]\d{0,5})$/;
 const SPECIAL_FIELDS: ReadonlySet<string> = new Set(['transfer-encoding', 'expect', 'upgrade', 'proxy-connection', 'set-cookie']);
 
 const LINE_FEED = 0x0a;
-export const END_OF_HEAD = Buffer.from('\r\n\r\n');
+const END_OF_HEAD = Buffer.from('\r\n\r\n');
 const NO_BODY = Buffer.alloc(0);
 
 /** The fields of a request. */
