@@ -3,7 +3,6 @@ import { LictorError } from '@lictor/protocol';
 import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack, encodeMsgpackTemporarily } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
 import { RESTORE_CHUNK } from './commands/restore.ts';
-import { maybeDecodeKvCommand } from './kv-command.ts';
 import type { Command } from './types.ts';
 
 /** Short entries share slabs of this size, because a buffer of its own costs more than encoding a command. */
@@ -42,10 +41,6 @@ function allocateEntry(length: number): Buffer {
 /** @throws LictorError `internal` when the bytes are not a command */
 export function decodeCommand(bytes: Uint8Array): Command {
   if (bytes.length > MAX_ENTRY_BYTES) throw malformed('too large');
-  return maybeDecodeKvCommand(bytes) ?? decodeAnyCommand(bytes);
-}
-
-function decodeAnyCommand(bytes: Uint8Array): Command {
   const fault = checkMsgpack(bytes);
   if (fault !== undefined) throw malformed(fault);
   // The chunks of a restore add up to a whole state, which must not be in memory once more.
