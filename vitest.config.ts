@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const QUICK = ['packages/*/src/**/*.test.ts', 'test/**/*.test.ts'];
 const LONG = ['packages/*/src/**/*.long.test.ts', 'test/**/*.long.test.ts'];
-/** These clusters need the whole machine, so `.ci/run` and `.ci/deep` name their folders after the other tests. */
+/** These clusters would starve other test files, so `.ci/run` and `.ci/deep` name their folders after the other tests. */
 const NODES = 'test/kubernetes/{nodes,conformance,upgrade}/**';
 /** `quick` is `npm test`, `long` is `npm run test:long`; `all` goes with the names of files or folders. */
 const suite = process.env['LICTOR_SUITE'] ?? 'all';

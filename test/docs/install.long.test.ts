@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
+import { IS_DEEP } from '../../packages/test-kit/src/index.ts';
 import { blocksOf } from '../support/paste.ts';
 import { ROOT, run } from '../support/process.ts';
 
@@ -18,6 +19,10 @@ it('the README installs a command and packages that work without the clone', asy
     return stdout;
   };
   await succeed('git', ['clone', '--quiet', ROOT, clone], folder);
+  // The gate has just compiled these sources in a clean clone, so only `.ci/deep` lets the README's commands do that once more.
+  const compiled = IS_DEEP ? [] : globSync('packages/*/dist', { cwd: ROOT });
+  const filter = (path: string): boolean => !/\bdist.(?:bundle|site|mutants)\b/.test(path);
+  for (const path of compiled) cpSync(join(ROOT, path), join(clone, path), { recursive: true, filter });
   mkdirSync(shop);
   writeFileSync(join(shop, 'package.json'), JSON.stringify({ name: 'shop', private: true }));
 
