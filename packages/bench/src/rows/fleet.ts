@@ -58,13 +58,16 @@ export const fleetRows: readonly Row[] = [
     ['memory of one server with the catalog and tokens', 'MiB', ({ stateMib }) => stateMib],
     ['memory of one server with its agents too', 'MiB', ({ servingMib }) => servingMib],
   ]),
-  ...rowsOf('herd', 'none', measureHerds, [
-    ...(Object.keys(HERDS) as Herd[]).flatMap((herd): Figure<Awaited<ReturnType<typeof measureHerds>>>[] => [
+  ...rowsOf(
+    'herd',
+    'none',
+    measureHerds,
+    (Object.keys(HERDS) as Herd[]).flatMap((herd): Figure<Awaited<ReturnType<typeof measureHerds>>>[] => [
       [`${HERDS[herd]}: done after`, 's', (outcome) => outcome[herd].tookMs / 1000],
       [`${HERDS[herd]}: slowest write`, 'ms', (outcome) => outcome[herd].slowestMs, 250],
       [`${HERDS[herd]}: failed writes, elections and removed resources`, 'faults', (outcome) => outcome[herd].faults, 0],
     ]),
-  ]),
+  ),
 ];
 
 function rowsOf<Outcome>(
