@@ -63,8 +63,8 @@ export interface CacheUpdate<T extends CacheType> {
 }
 
 /**
- * The agent's cache. It is filled on demand with one entry for each type, datacenter, token and request. A blocking query keeps an entry
- * current until 72 hours after its last use. Errors never replace a value, except for a denial.
+ * The agent's cache. It is filled on demand with one entry for each type, datacenter, token and request. An entry is kept current
+ * while it is used. Errors never replace a value, except for a denial.
  */
 export interface AgentCache {
   get<T extends CacheType>(type: T, request: CacheRequest<T>, options: CacheOptions): Promise<CacheResult<T>>;

@@ -135,6 +135,8 @@ export class CacheEntry {
   watch(nowMs: number): EntryEffects {
     this.#isWatched = true;
     const state = this.#state;
+    // The token may have got the permission since, so a new watch waits for the servers' answer.
+    if (state.kind === 'denied') this.#lastError = undefined;
     if (state.kind === 'fresh' && !this.isBackground) return this.#keep(state.known, state.known.receivedAtMs + this.#pollMs);
     return this.request(nowMs, false);
   }

@@ -62,6 +62,17 @@ describe('an entry with a subscription', () => {
     await expect(get()).rejects.toThrow('ACL not found');
   });
 
+  it('gives a new watch no denial from before it began', async () => {
+    const { cache, get, clock, servers } = setUp();
+    servers.failure = new LictorError('permission-denied', 'ACL not found');
+    await expect(get()).rejects.toThrow('ACL not found');
+    servers.failure = undefined;
+    const updates: unknown[] = [];
+    cache.listen('KVS.ListKeys', { prefix: '', separator: '' }, options, (update) => updates.push(update));
+    await clock.advance(0);
+    expect(updates).toEqual([{ value: ['first'], error: undefined }]);
+  });
+
   it('ends it soon after its last reader, and gives the next one the present value', async () => {
     const { get, change, clock, subscribers } = setUp();
     await get();

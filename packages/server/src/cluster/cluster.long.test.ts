@@ -65,21 +65,27 @@ describe('three servers', () => {
     for (const { value } of await Promise.all(waiting)) expect(value?.Key).toBe('k');
   });
 
-  it.each(['default', 'consistent'] as const)('leave blocking %s queries of a deposed leader to the next one', async (consistency) => {
-    await three();
-    const deposed = await cluster.leader();
-    await put(deposed, 'k', 'old');
-    const { meta } = await read(deposed, 'k');
-    const query = { minIndex: meta.index, consistency };
-    // `direct` refuses the query; `port` forwards it to the new leader.
-    const refused = expect(deposed.server.direct.call('KVS.Get', { key: 'k' }, { query })).rejects.toMatchObject({ code: 'no-leader' });
-    const answered = read(deposed, 'k', query);
-    await until(() => deposed.server.consensus.mayAnswerReads);
-    await deposed.server.consensus.transferLeadership();
-    await put(await cluster.leader(), 'k', 'new');
-    await refused;
-    expect(Buffer.from((await answered).value?.Value ?? []).toString()).toBe('new');
-  });
+  it.each(['default', 'consistent'] as const)(
+    'give blocking %s queries of a deposed leader the writes of the next one',
+    async (consistency) => {
+      await three();
+      const deposed = await cluster.leader();
+      await put(deposed, 'k', 'old');
+      const { meta } = await read(deposed, 'k');
+      const query = { minIndex: meta.index, consistency };
+      // `direct` answers only in step with the new leader, and never a consistent read. `port` forwards what that refuses.
+      const direct = deposed.server.direct.call('KVS.Get', { key: 'k' }, { query }).then(
+        ({ value }) => Buffer.from(value?.Value ?? []).toString(),
+        ({ code }: { readonly code: string }) => code,
+      );
+      const answered = read(deposed, 'k', query);
+      await until(() => deposed.server.consensus.mayAnswerReads);
+      await deposed.server.consensus.transferLeadership();
+      await put(await cluster.leader(), 'k', 'new');
+      expect(await direct).toBe(consistency === 'default' ? 'new' : 'no-leader');
+      expect(Buffer.from((await answered).value?.Value ?? []).toString()).toBe('new');
+    },
+  );
 
   it('go on without their leader, and hold calls until the next one is elected', async () => {
     await three();
@@ -169,11 +175,12 @@ describe('client agents', () => {
     const agent = new ServerRpcClient({ calls: AGENT_CALLS, credentials }, deps);
     const peer = new ServerRpcClient({ credentials }, deps);
     const { rpcAddress } = follower.config;
-    expect(await agent.call(rpcAddress, 'KVS.Get', { key: 'k' }, {})).toMatchObject({
+    const query = { consistency: 'consistent' } as const;
+    expect(await agent.call(rpcAddress, 'KVS.Get', { key: 'k' }, { query })).toMatchObject({
       value: { Key: 'k' },
-      meta: { consistency: 'default' },
+      meta: query,
     });
-    await expect(peer.call(rpcAddress, 'KVS.Get', { key: 'k' }, {})).rejects.toMatchObject({ code: 'no-leader' });
+    await expect(peer.call(rpcAddress, 'KVS.Get', { key: 'k' }, { query })).rejects.toMatchObject({ code: 'no-leader' });
     agent.close();
     peer.close();
   });

@@ -14,7 +14,6 @@ import {
   type RpcRequest,
   type Secret,
   type ServerRpc,
-  type Timer,
 } from '@lictor/protocol';
 import { assert, type ReadReply, type WaitLimits } from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
@@ -23,6 +22,7 @@ import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { ConsistencyGate } from './consistency.ts';
+import { LagWatch } from './lag-watch.ts';
 import { type AsyncRead, requireWellFormed, collectMethods, enforceAclRule, type Method, type Write } from './method.ts';
 import type { ReadIndex } from './read-index.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
@@ -46,8 +46,6 @@ export interface DispatcherDeps {
   readonly readIndex?: ReadIndex | undefined;
 }
 
-/** How long watches stay on a server that knows no leader. An ordinary election is over sooner, and so interrupts none. */
-const LEADERLESS_MS = 3000;
 const NO_OPTIONS: CallOptions = {};
 const NO_QUERY: QueryOptions = {};
 
@@ -61,8 +59,7 @@ export class Dispatcher implements ServerRpc {
   /** The gate of all other calls, which may need what only the leader has in memory. */
   readonly #gate: ConsistencyGate;
   readonly #stateReads: StateReads;
-  #leaderless: Timer | undefined;
-  #isClosed = false;
+  readonly #lagWatch: LagWatch;
 
   constructor(config: DispatcherConfig, endpoints: EndpointTable, deps: DispatcherDeps) {
     this.#config = config;
@@ -71,7 +68,14 @@ export class Dispatcher implements ServerRpc {
     this.#stateGate = new ConsistencyGate(config, deps);
     this.#gate = new ConsistencyGate(config, { ...deps, readIndex: undefined });
     this.#stateReads = new StateReads(config.datacenter, { ...deps, gate: this.#stateGate });
-    deps.consensus.onLeaderChange(() => this.#leaderChanged());
+    this.#lagWatch = new LagWatch(deps, () => this.#stateReads.interruptUnlessStale(noLeader()));
+    deps.consensus.onLeaderChange(() => {
+      if (deps.consensus.isOutdated !== true) return;
+      // Blocked queries would wait for changes that no longer arrive.
+      const error = logFailed(deps.consensus.logFault);
+      this.#stateReads.interrupt(error);
+      for (const gate of [this.#gate, this.#stateGate]) gate.close(error);
+    });
   }
 
   /** Whether this server is a follower that can answer the call with the default consistency. */
@@ -91,24 +95,8 @@ export class Dispatcher implements ServerRpc {
 
   /** Fails all waiting calls with `error`. */
   close(error: LictorError): void {
-    this.#isClosed = true;
-    this.#leaderless?.cancel();
+    this.#lagWatch.stop();
     this.#stateReads.close(error);
-    for (const gate of [this.#gate, this.#stateGate]) gate.close(error);
-  }
-
-  /** Ends the waits for changes that no longer arrive here, so that their callers go to another server. */
-  #leaderChanged(): void {
-    const { clock, consensus } = this.#deps;
-    if (consensus.leaderAddress !== '' || this.#isClosed) {
-      this.#leaderless?.cancel();
-      this.#leaderless = undefined;
-    } else {
-      this.#leaderless ??= clock.setTimer(LEADERLESS_MS, () => this.#stateReads.interruptUnlessStale(noLeader()));
-    }
-    if (consensus.isOutdated !== true) return;
-    const error = logFailed(consensus.logFault);
-    this.#stateReads.interrupt(error);
     for (const gate of [this.#gate, this.#stateGate]) gate.close(error);
   }
 

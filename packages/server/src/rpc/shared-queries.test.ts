@@ -227,3 +227,22 @@ describe('non-blocking queries', () => {
     expect(evaluations).toBe(6000);
   });
 });
+
+it('answers costly callers at once, and then gathers changes for as long as that has cost them', async () => {
+  const texts: unknown[] = [];
+  const wait = (): void => {
+    const query = queries.open('a', get('a'));
+    texts.push(query.evaluation.value);
+    const { index: minIndex } = query.evaluation;
+    queries.add(query, { minIndex, costMs: 400, isStale: false, watch: undefined, evaluate: get('a'), resolve: wait, reject: wait });
+  };
+  set(['a', '0']);
+  wait();
+  for (const text of ['1', '2', '3', '4']) {
+    set(['a', text]);
+    await clock.advance(0);
+    await clock.advance(100);
+  }
+  expect(texts).toEqual([{ text: '0' }, { text: '1' }, { text: '4' }]);
+  expect(evaluations).toBe(3);
+});

@@ -14,10 +14,7 @@ export class KeptReads {
     const key = JSON.stringify([method, request, options.token?.reveal(), options.query?.consistency, options.query?.maxStaleMs]);
     const mayBeKept = (options.query?.minIndex ?? 0) === 0 && options.query?.appliedIndex === undefined;
     const kept = mayBeKept ? replies.get(key) : undefined;
-    if (
-      kept?.validity !== undefined &&
-      (kept.validity.needsConfirmation === true ? await kept.validity.confirm?.() : kept.validity.holds()) === true
-    ) {
+    if (kept?.validity && (kept.validity.holds() || (kept.validity.needsConfirmation && (await kept.validity.confirm?.())))) {
       return { value: kept.value, meta: { ...kept.meta, lastContactMs: kept.validity.lastContactMs() } } as RpcReply<M>;
     }
     const reply = await server.call(method, request, { ...options, wantsValidity: mayBeKept });
