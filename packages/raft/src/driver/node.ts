@@ -83,6 +83,11 @@ export class RaftNode {
     return engine.raft.canAnswerReads(engine.applier.applied, this.#deps.clock.monotonic());
   }
 
+  /** Whether entries are committed that the state machine lacks. Other servers may have applied them already. */
+  get isApplying(): boolean {
+    return this.#engine !== undefined && this.#engine.applier.applied < this.#engine.raft.committed;
+  }
+
   /** @throws RaftError `stopped` */
   async waitApplied(index: number): Promise<void> {
     await this.#running().waitApplied(index);

@@ -281,6 +281,10 @@ export class RaftConsensus implements Consensus {
     return this.#leadership.isLeader && this.#node?.canAnswerReads() === true;
   }
 
+  get isApplying(): boolean {
+    return this.#node?.isApplying === true;
+  }
+
   async leaseBarrier(): Promise<void> {
     await translateErrors(this.#running().read('lease'));
   }

@@ -35,6 +35,8 @@ export interface Consensus {
   barrier(): Promise<void>;
   /** Whether a default read may be answered at once: this server leads, its lease is valid, and all acknowledged entries are applied. */
   readonly mayAnswerReads: boolean;
+  /** Whether committed entries wait to be applied here. A follower may have shown them to a reader already. */
+  readonly isApplying?: boolean;
   /** Resolves when a default read may be answered. @throws LictorError `no-leader` */
   leaseBarrier(): Promise<void>;
   /** Whether this server leads and has applied all entries that earlier leaders committed. */

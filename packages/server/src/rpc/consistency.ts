@@ -2,7 +2,7 @@ import { type Clock, LictorError, type Metrics, type QueryOptions, type Random }
 import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { logFailed, noLeader } from '../consensus/errors.ts';
-import { isRecentEnough } from '../consensus/staleness.ts';
+import { hasNewestState, isRecentEnough } from '../consensus/staleness.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
 import type { ReadIndex } from './read-index.ts';
@@ -39,7 +39,7 @@ export class ConsistencyGate {
   isOpen({ consistency, maxStaleMs, appliedIndex }: QueryOptions): boolean {
     if (appliedIndex !== undefined) return false;
     if (consistency === 'stale') return isRecentEnough(this.#deps.consensus, maxStaleMs);
-    return consistency !== 'consistent' && this.#deps.consensus.mayAnswerReads;
+    return consistency !== 'consistent' && hasNewestState(this.#deps.consensus);
   }
 
   /** Waits until this server's state may answer the read. @throws LictorError when it may not, `no-leader` for example */
@@ -60,7 +60,7 @@ export class ConsistencyGate {
       await consensus.barrier();
     } else if (query.consistency === 'stale') {
       this.#checkAge(query);
-    } else if (!consensus.mayAnswerReads) {
+    } else if (!hasNewestState(consensus)) {
       await (readIndex?.isUsable === true ? readIndex.wait() : consensus.leaseBarrier());
     }
   }

@@ -195,4 +195,17 @@ describe('a write on a leader without a valid lease', () => {
   });
 });
 
+it('makes a default read on the leader wait for committed entries, which a follower may have shown already', async () => {
+  const [store, applied] = [new StateStore(), Promise.withResolvers<void>()];
+  const consensus = { ...createScriptedConsensus(), isLeader: true, isApplying: true, leaseBarrier: () => applied.promise };
+  const endpoints = { reads: { 'KVS.ListKeys': () => [String(store.appliedIndex)] }, asyncReads: {}, writes: {} };
+  const ports = { clock: new FakeClock(), random: seededRandom(1), logger: silentLogger, metrics: silentMetrics, store, consensus };
+  const limits = { datacenter: 'dc1', defaultWaitMs: 1000, maxWaitMs: 1000 };
+  const dispatcher = new Dispatcher(limits, endpoints, { ...ports, tokens: { resolve: () => allowAll } });
+  const reading = dispatcher.call('KVS.ListKeys', { prefix: '', separator: '' });
+  store.apply(1, 0, () => true);
+  applied.resolve();
+  expect((await reading).value).toEqual(['1']);
+});
+
 const NO_LEADER = new LictorError('no-leader', 'No cluster leader');

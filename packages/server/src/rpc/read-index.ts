@@ -1,5 +1,6 @@
 import { type CallOptions, type Clock, LictorError, type Metrics } from '@lictor/protocol';
 import { noLeader } from '../consensus/errors.ts';
+import { hasNewestState } from '../consensus/staleness.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { StateStore } from '../state/store.ts';
@@ -72,7 +73,7 @@ export class ReadIndex {
     if (method !== METHOD) return undefined;
     const { consensus, store } = this.#deps;
     if (settings !== this.#config.settings) return Promise.reject(new LictorError('invalid-argument', 'the leader has other settings'));
-    return consensus.mayAnswerReads ? Promise.resolve(store.appliedIndex) : consensus.leaseBarrier().then(() => store.appliedIndex);
+    return hasNewestState(consensus) ? Promise.resolve(store.appliedIndex) : consensus.leaseBarrier().then(() => store.appliedIndex);
   }
 
   async #ask(options: CallOptions): Promise<number> {
