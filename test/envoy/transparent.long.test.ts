@@ -185,6 +185,24 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
     await expect.poll(() => web.run(...byTcp)).toMatch(/^240\./);
   });
 
+  it.skipIf(isEnvoy)('get what a server sends on a connection that is older than the rules', async () => {
+    const pod = await network.addPod();
+    const server = await network.hub.start(/listening/, 'socat', '-d', '-d', '-u', 'STDIN', 'TCP4-LISTEN:7000');
+    const proxy = await pod.start(/starting data transfer/, 'socat', '-d', '-d', '-u', `TCP4:${HUB}:7000`, 'STDOUT');
+    await pod.run(LICTOR, 'connect', 'redirect-traffic', '-proxy-uid=0', '-proxy-inbound-port=20000');
+    server.write('a new denial\n');
+    await expect.poll(() => proxy.output).toContain('a new denial');
+  });
+
+  it.skipIf(isEnvoy)('keep out a connection that has escaped the redirection', async () => {
+    const pod = await network.addPod();
+    await pod.app('bare', 8080);
+    await pod.run('nft', 'table inet other { chain early { type filter hook prerouting priority raw; notrack; }; }');
+    expect(await network.hub.call(`${pod.address}:8080`)).toMatchObject({ app: 'bare' });
+    await pod.run(LICTOR, 'connect', 'redirect-traffic', '-proxy-uid=0', '-proxy-inbound-port=20000');
+    expect(await network.hub.call(`${pod.address}:8080`, '--connect-timeout', '1')).toEqual(REFUSED);
+  });
+
   it.skipIf(isEnvoy).each(['-exclude-outbound-port=70:90', `-exclude-outbound-cidr=${HUB}/24`, '-exclude-uid=65534'])(
     'are left out with %s, until the next run',
     async (flag) => {

@@ -33,8 +33,16 @@ describe('connect redirect-traffic', () => {
           tcp dport 9000 return
           tcp dport 21500 return
           tcp dport 22 return
-          tcp flags & (syn | ack) != syn drop
-          meta l4proto tcp redirect to :20001
+          tcp flags & (syn | ack) == syn redirect to :20001
+        }
+        chain guard {
+          type filter hook input priority -100;
+          iifname "lo" return
+          tcp dport 9102 return
+          tcp dport 9000 return
+          tcp dport 21500 return
+          tcp dport 22 return
+          tcp flags & (syn | ack) == syn tcp dport != 20001 drop
         }
         chain outbound {
           type nat hook output priority -100;

@@ -3,6 +3,7 @@ import { joinHostPort } from '@lictor/base';
 import { CommandFailure } from '../../../framework/command.ts';
 
 const TABLE = 'inet lictor_proxy';
+const IS_SYN = 'tcp flags & (syn | ack) == syn';
 const MAX_PORT = 65_535;
 const MAX_USER_ID = 2 ** 32 - 2;
 
@@ -33,13 +34,13 @@ export interface Redirection {
 export function redirectionScript(redirection: Redirection): string {
   const { inboundPort, outboundPort, excludedInboundPorts, excludedOutboundPorts, excludedNetworks, proxyUser, excludedUsers } =
     redirection;
-  const inbound = [
-    ...excludedInboundPorts.map((text) => `tcp dport ${portRange(text)} return`),
-    // This chain sees only the first packet of a connection. One that is no SYN belongs to a connection that the proxy opened before the
-    // rules existed, which a redirection would reset. The sender repeats it, and by then a packet of the proxy has made the connection known.
-    'tcp flags & (syn | ack) != syn drop',
-    `meta l4proto tcp redirect to :${portRange(String(inboundPort))}`,
-  ];
+  const excluded = excludedInboundPorts.map((text) => `tcp dport ${portRange(text)} return`);
+  const proxyPort = portRange(String(inboundPort));
+  // This chain sees only the first packet of a connection. One that is no SYN belongs to a connection that the proxy opened before the rules
+  // existed, such as the one to its server. A redirection would reset it, and a drop would hold up its updates until the proxy next writes.
+  const inbound = [...excluded, `${IS_SYN} redirect to :${proxyPort}`];
+  // A caller could send such a packet first, so that its SYN counts as part of a known connection and is not redirected.
+  const guard = ['iifname "lo" return', ...excluded, `${IS_SYN} tcp dport != ${proxyPort} drop`];
   const outbound = [
     ...dnsRules(redirection),
     ...[proxyUser, ...excludedUsers].map((text) => `meta skuid ${userId(text)} return`),
@@ -49,13 +50,17 @@ export function redirectionScript(redirection: Redirection): string {
     ...excludedOutboundPorts.map((text) => `tcp dport ${portRange(text)} return`),
     `meta l4proto tcp redirect to :${portRange(String(outboundPort))}`,
   ];
-  const chains = [...chain('inbound', 'prerouting', inbound), ...chain('outbound', 'output', outbound)];
+  const chains = [
+    ...chain('inbound', 'nat hook prerouting', inbound),
+    ...chain('guard', 'filter hook input', guard),
+    ...chain('outbound', 'nat hook output', outbound),
+  ];
   // Deleting fails for a table that does not exist, so it is added first.
   return [`add table ${TABLE}`, `delete table ${TABLE}`, `table ${TABLE} {`, ...chains, '}', ''].join('\n');
 }
 
-function chain(name: string, hook: string, rules: readonly string[]): readonly string[] {
-  return [`  chain ${name} {`, `    type nat hook ${hook} priority -100;`, ...rules.map((rule) => `    ${rule}`), '  }'];
+function chain(name: string, type: string, rules: readonly string[]): readonly string[] {
+  return [`  chain ${name} {`, `    type ${type} priority -100;`, ...rules.map((rule) => `    ${rule}`), '  }'];
 }
 
 function dnsRules(redirection: Redirection): readonly string[] {
