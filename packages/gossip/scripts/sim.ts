@@ -1,5 +1,7 @@
 // Measures simulated pools: `npm run sim -- [--nodes 10,100,500] [--loss 0,0.1,0.3] [--kills 20] [--seed 1] [--no-slow]`.
+// `npm run sim -- --restart 1000/1000,10000/20` restarts half of each pool instead. The second number is that of the complete members.
 import { parseArgs } from 'node:util';
+import { measureRestart } from '../src/testing/mass-restart.ts';
 import { measure, measureSlow, type Spread } from '../src/testing/figures.ts';
 
 const { values } = parseArgs({
@@ -9,12 +11,24 @@ const { values } = parseArgs({
     loss: { type: 'string', default: '0,0.1,0.3' },
     kills: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },
+    restart: { type: 'string' },
     slow: { type: 'boolean', default: true },
   },
 });
 const seed = Number(values.seed);
 const spread = ({ min, median, p99 }: Spread): string => [min, median, p99].map((ms) => (ms / 1000).toFixed(2)).join(' / ');
 const row = (cells: readonly (string | number)[]): void => void process.stdout.write(`| ${cells.join(' | ')} |\n`);
+
+if (values.restart !== undefined) {
+  row(['members', 'complete', 'the servers have all, s', 'all have all, s', 'running members that a server reports as failed', 'bytes/s']);
+  row(Array.from({ length: 6 }, () => '---'));
+  for (const pool of values.restart.split(',')) {
+    const [members = 0, sampled = members] = pool.split('/').map(Number);
+    const { serversMs, allMs, falseFailures, bytesPerSecond } = measureRestart({ members, sampled, seed });
+    row([members, sampled, serversMs / 1000, allMs / 1000, falseFailures, Math.round(bytesPerSecond)]);
+  }
+  process.exit();
+}
 
 row([
   'members',

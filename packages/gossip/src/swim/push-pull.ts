@@ -1,16 +1,19 @@
 import { isLive, type Node, recordOf } from './member-table.ts';
 import { type Address, NO_BYTES, type PushPullMessage, type StreamMessage } from './message.ts';
 import { conflictOfMerge } from './ownership.ts';
-import { handleRecord } from './rumours.ts';
+import { broadcastSelf, handleRecord } from './rumours.ts';
 import { pushPullIntervalMs } from './scale.ts';
 import type { SwimState } from './state.ts';
+
+/** Gossip takes more than a few seconds to carry a message about each member of a pool above this size. */
+const LARGE_POOL = 128;
 
 /** Exchanges whole member tables now and then. This repairs what gossip has missed, and introduces a new member. */
 export class PushPull {
   readonly #state: SwimState;
   #nextMs: number;
-  /** Exchanges that this member has started; the value tells whether they are joins. */
-  readonly #begun = new Map<number, boolean>();
+  /** Exchanges that this member has started. */
+  readonly #begun = new Map<number, { readonly to: Address; readonly join: boolean }>();
 
   constructor(state: SwimState) {
     this.#state = state;
@@ -33,7 +36,7 @@ export class PushPull {
   /** @returns the id of the exchange */
   begin(to: Address, join: boolean): number {
     const id = this.#state.nextSeq();
-    this.#begun.set(id, join);
+    this.#begun.set(id, { to, join });
     this.#state.request(id, to, this.#table(join));
     return id;
   }
@@ -50,14 +53,17 @@ export class PushPull {
 
   /** @returns the reason for a failure; undefined if the exchange succeeded or was not started here */
   answered(id: number, answer: StreamMessage): string | undefined {
-    const join = this.#begun.get(id);
+    const begun = this.#begun.get(id);
     this.#begun.delete(id);
-    if (join === undefined) return undefined;
+    if (begun === undefined) return undefined;
+    const { to, join } = begun;
     if (answer.type === 'refused') return answer.reason;
     if (answer.type !== 'push-pull') return `unexpected answer: ${answer.type}`;
     const reason = this.#refusal(answer, join);
     if (reason !== undefined) return reason;
+    const wasAlone = this.#state.table.size === 1;
     this.#merge(answer, join);
+    if (join && answer.members.length > LARGE_POOL) this.#announceRestart(to, answer, wasAlone);
     return undefined;
   }
 
@@ -74,8 +80,23 @@ export class PushPull {
   }
 
   #merge(theirs: PushPullMessage, join: boolean): void {
+    // A new member has nobody to tell of the pool that it joins. A large table would fill its broadcasts for many minutes.
+    this.#state.isMuted = this.#state.table.size === 1 && theirs.members.length > LARGE_POOL;
     for (const record of theirs.members) handleRecord(this.#state, record);
+    this.#state.isMuted = false;
     this.#state.event({ type: 'app-state', join, payload: theirs.app });
+  }
+
+  /**
+   * When many members restart, gossip is too slow to bring each of them its suspicions in time, and to carry the refutations. So a member
+   * that finds itself in the table takes a new incarnation at once, and sends that straight to the members that it joins, usually the servers.
+   */
+  #announceRestart(to: Address, theirs: PushPullMessage, isFirstAnswer: boolean): void {
+    const state = this.#state;
+    const former = theirs.members.find(({ node }) => node === state.self.name);
+    if (former === undefined || state.hasLeft) return;
+    if (isFirstAnswer && former.incarnation >= state.self.incarnation) broadcastSelf(state, former.incarnation);
+    if (former.incarnation < state.self.incarnation) state.send(to, [state.aliveOfSelf()]);
   }
 
   /** Leaves out members that have been dead for long, except for the peer itself, which must learn of it. */

@@ -16,6 +16,8 @@ export class SwimState {
   readonly deps: SwimDeps;
   readonly table: MemberTable;
   readonly rumours: BroadcastQueue;
+  /** This member's news about itself goes first, because a refutation must not wait behind thousands of other broadcasts. */
+  readonly ownRumour = new BroadcastQueue(1);
   readonly awareness: Awareness;
   readonly conflicts = new ConflictMemory();
   /** Broadcasts of the layer above, which use the space that SWIM's broadcasts leave. */
@@ -25,6 +27,8 @@ export class SwimState {
   nowMs: number;
   /** This member has announced that it leaves, so it no longer refutes. */
   hasLeft = false;
+  /** While this is set, what this member learns about others is not broadcast. */
+  isMuted = false;
   #seq: number;
 
   constructor(options: SwimOptions, deps: SwimDeps, nowMs: number, appQueues: readonly BroadcastQueue[] = []) {
@@ -64,7 +68,10 @@ export class SwimState {
   }
 
   broadcast(rumour: Rumour): void {
-    if (this.rumours.push(rumour, this.deps.sizeOf(rumour), rumour.node)) this.notice({ type: 'dropped', what: 'rumour' });
+    const isOwn = rumour.node === this.self.name;
+    if (this.isMuted && !isOwn) return;
+    const queue = isOwn ? this.ownRumour : this.rumours;
+    if (queue.push(rumour, this.deps.sizeOf(rumour), rumour.node)) this.notice({ type: 'dropped', what: 'rumour' });
   }
 
   /** Sends `messages` and as many broadcasts as fit. */
@@ -78,7 +85,7 @@ export class SwimState {
     const limit = retransmitLimit(this.options.retransmitMult, this.table.live);
     const taken: Message[] = [];
     let leftBytes = budgetBytes;
-    for (const queue of [this.rumours, ...this.appQueues]) {
+    for (const queue of [this.ownRumour, this.rumours, ...this.appQueues]) {
       if (queue.size === 0) continue;
       const messages = queue.take(leftBytes, limit, MAX_PIGGYBACKED - taken.length);
       for (const message of messages) leftBytes -= this.deps.sizeOf(message);
@@ -88,7 +95,7 @@ export class SwimState {
   }
 
   get hasRumours(): boolean {
-    return this.rumours.size > 0 || this.appQueues.some(({ size }) => size > 0);
+    return this.ownRumour.size + this.rumours.size > 0 || this.appQueues.some(({ size }) => size > 0);
   }
 
   request(id: number, to: Address, message: StreamMessage): void {

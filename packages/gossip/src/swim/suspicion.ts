@@ -18,6 +18,7 @@ export class Suspicion {
   readonly #maxMs: number;
   readonly #startedMs: number;
   readonly #confirmedBy: Set<string>;
+  #deadlineMs: number;
 
   constructor({ from, expected, minMs, maxMs, nowMs }: SuspicionOptions) {
     this.expected = expected;
@@ -25,6 +26,7 @@ export class Suspicion {
     this.#maxMs = maxMs;
     this.#startedMs = nowMs;
     this.#confirmedBy = new Set([from]);
+    this.#deadlineMs = this.#computeDeadline();
   }
 
   /** The number of accusers after the first. */
@@ -33,14 +35,19 @@ export class Suspicion {
   }
 
   get deadlineMs(): number {
-    return this.#startedMs + timeoutMs(this.confirmations, this.expected, this.#minMs, this.#maxMs);
+    return this.#deadlineMs;
   }
 
   /** @returns whether the confirmation is new and needed, so that it must be rebroadcast */
   confirm(from: string): boolean {
     if (this.confirmations >= this.expected || this.#confirmedBy.has(from)) return false;
     this.#confirmedBy.add(from);
+    this.#deadlineMs = this.#computeDeadline();
     return true;
+  }
+
+  #computeDeadline(): number {
+    return this.#startedMs + timeoutMs(this.confirmations, this.expected, this.#minMs, this.#maxMs);
   }
 }
 

@@ -50,7 +50,7 @@ export class Swim {
   }
 
   get queued(): number {
-    return this.#state.rumours.size;
+    return this.#state.ownRumour.size + this.#state.rumours.size;
   }
 
   /** The time at which `tick` has something to do. */
@@ -144,8 +144,8 @@ export class Swim {
 
   /** Whether enough members have been told that this one leaves. */
   get isLeaveSent(): boolean {
-    const { hasLeft, table, rumours, self } = this.#state;
-    return hasLeft && (table.live === 0 || !rumours.has(self.name));
+    const { hasLeft, table, ownRumour } = this.#state;
+    return hasLeft && (table.live === 0 || ownRumour.size === 0);
   }
 
   /** @deprecated Use `isLeaveSent`. */
