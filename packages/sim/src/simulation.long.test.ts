@@ -5,7 +5,8 @@ import { FIRST_SEED, volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 
 const SCRIPT = join(import.meta.dirname, '../scripts/sim.ts');
-const SEEDS = volume(30, 500, 'LICTOR_SIM_SEEDS');
+/** Only two of the first 30 seeds have restores in their plans, which is too few to be sure of one. */
+const SEEDS = volume(40, 500, 'LICTOR_SIM_SEEDS');
 const run = promisify(execFile);
 
 /** Runs the simulation in separate processes, to use both cores and Node's own module loader. */
