@@ -96,7 +96,8 @@ export default defineConfig({
     // These limits end a test that hangs. They say nothing about speed, so that a slow and busy machine keeps within them.
     testTimeout: suite === 'quick' ? 120_000 : 900_000,
     hookTimeout: 120_000,
-    expect: { poll: { timeout: 60_000 } },
+    // Long tests mostly poll processes or start commands, which costs more than the pause between two looks.
+    expect: { poll: { timeout: 60_000, ...(suite === 'long' && { interval: 150 }) } },
     restoreMocks: true,
     env: {
       LICTOR_TEST_SEED: process.env['LICTOR_TEST_SEED'] ?? seedOfCommit(),

@@ -1,4 +1,5 @@
-const POLL_MS = 10;
+/** The pause grows with the time that the condition takes, so that asking processes does not use up the cores which they need. */
+const PAUSE = { minMs: 10, maxMs: 200, perConditionMs: 5 } as const;
 /** Ends a test that would hang. Slow and busy machines stay below it. */
 const TIMEOUT_MS = 60_000;
 
@@ -24,6 +25,7 @@ export async function until<T>(
 ): Promise<Reached<T>> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
+    const startMs = performance.now();
     let failure: unknown;
     try {
       const value = await condition();
@@ -35,7 +37,8 @@ export async function until<T>(
     if (performance.now() > deadlineMs) {
       throw new Error(`not reached within ${timeoutMs} ms: ${typeof what === 'string' ? what : what()}`, { cause: failure });
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    const pauseMs = Math.min(Math.max(PAUSE.minMs, PAUSE.perConditionMs * (performance.now() - startMs)), PAUSE.maxMs);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }
 
