@@ -14,13 +14,14 @@ export function sameFields(left: object, right: object, ignored?: readonly strin
   if (left === right) return true;
   const a = left as Readonly<Record<string, unknown>>;
   const b = right as Readonly<Record<string, unknown>>;
-  for (const key in a) {
-    if (ignored?.includes(key) === true) continue;
-    if (Object.hasOwn(a, key) && !sameValue(a[key], Object.hasOwn(b, key) ? b[key] : undefined)) return false;
+  let sharedCount = 0;
+  for (const key of Object.keys(a)) {
+    const isShared = Object.hasOwn(b, key);
+    if (isShared) sharedCount++;
+    if (ignored?.includes(key) !== true && !sameValue(a[key], isShared ? b[key] : undefined)) return false;
   }
-  for (const key in b) {
-    if (ignored?.includes(key) === true) continue;
-    if (Object.hasOwn(b, key) && b[key] !== undefined && !Object.hasOwn(a, key)) return false;
-  }
-  return true;
+  const keys = Object.keys(b);
+  return (
+    keys.length === sharedCount || keys.every((key) => b[key] === undefined || Object.hasOwn(a, key) || ignored?.includes(key) === true)
+  );
 }

@@ -132,7 +132,7 @@ export class GrpcServer {
           first = undefined;
           return unread ?? receive();
         },
-        send: (response) => send(stream, response, signal),
+        send: senderOf(stream, signal),
         markAuthorized: () => account.markAuthorized(),
         fail: end,
       });
@@ -168,16 +168,18 @@ function refuse(call: grpc.ServerInterceptingCallInterface, code: grpc.status, d
   return new grpc.ServerInterceptingCall(call, { start: () => call.sendStatus({ code, details }) });
 }
 
-function send(stream: Stream, message: Uint8Array, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const done = (): void => {
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    signal.addEventListener('abort', done);
-    stream.write(message, done);
-  });
+/** A write to a stream that has ended may never call back, so the signal ends the waits. One listener serves all of them, because adding one is slow. */
+function senderOf(stream: Stream, signal: AbortSignal): (message: Uint8Array) => Promise<void> {
+  const waiting: (() => void)[] = [];
+  const onWritten = (): void => waiting.shift()?.();
+  signal.addEventListener('abort', () => waiting.splice(0).forEach((resolve) => resolve()));
+  return (message) => {
+    if (signal.aborted) return Promise.resolve();
+    return new Promise((resolve) => {
+      waiting.push(resolve);
+      stream.write(message, onWritten);
+    });
+  };
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {

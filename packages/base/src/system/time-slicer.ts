@@ -171,8 +171,8 @@ class TimeSlicer implements TurnBudget {
 
   /** Every turn takes at least one step, so that jobs advance even when the slice is over before it has begun. */
   #serveUntil(endMs: number, hasStepped: boolean): void {
-    // A set's iterator also visits a queue that `#step` has moved to the end, so this loop rotates.
-    for (const queue of this.#rotation) {
+    while (this.#rotation.size > 0) {
+      const queue = this.#rotation.values().next().value!;
       if (hasStepped && this.#clock.monotonic() >= endMs) return this.#serveNextTurn();
       hasStepped = true;
       // A tick that a microtask requests runs after all microtasks, so the work of the awaiting code is done and counted by then.
@@ -187,6 +187,8 @@ class TimeSlicer implements TurnBudget {
     const outcome = queue[0]?.() ?? 'finished';
     if (outcome === 'preempted') queue.push(queue.shift()!);
     else if (outcome !== 'unfinished') queue.shift();
+    // A queue that is alone has nobody to make way for, and most steps are shorter than this move.
+    if (queue.length > 0 && this.#rotation.size === 1) return outcome;
     this.#rotation.delete(queue);
     if (queue.length > 0) this.#rotation.add(queue);
     return outcome;
