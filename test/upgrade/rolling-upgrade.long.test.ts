@@ -91,11 +91,12 @@ describe.each(UPGRADED)('a cluster of release %s that is upgraded server by serv
   let client: ClusterServer;
   let step = 0;
   let restarts = 0;
+  let lastPort = 0;
 
   beforeAll(async () => {
     old = await earlierProgram(release);
     sample = new Sample(release);
-    cluster = await TestCluster.create({ clients: 1, args: ['-retry-interval=1s', ...sample.flags, ...tokenFlags('default')] });
+    cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', ...sample.flags, ...tokenFlags('default')] });
     for (const server of cluster.servers) cpSync(join(sample.folder, server.name), server.dataDir, { recursive: true });
     const [first] = cluster.clients;
     if (first === undefined) throw new Error('one client');
@@ -128,6 +129,17 @@ describe.each(UPGRADED)('a cluster of release %s that is upgraded server by serv
     expect(failures).toEqual([]);
     await expectEqualStates(counts.put);
     await expectSampleIsIntact();
+    for (const agent of [...cluster.servers, ...cluster.clients].filter(({ running }) => running)) await expectCacheFollows(agent);
+  }
+
+  /** An agent's cache subscribes where both ends know how, and otherwise sends blocking queries. */
+  async function expectCacheFollows(agent: ClusterServer): Promise<void> {
+    const Port = ++lastPort;
+    const body = JSON.stringify({ Node: 'watched', Address: '192.0.2.1', Service: { Service: 'watched', Port } });
+    await client.json('/v1/catalog/register', { method: 'PUT', body });
+    await expect
+      .poll(() => agent.json('/v1/health/service/watched?cached'), { message: agent.name })
+      .toMatchObject([{ Service: { Port } }]);
   }
 
   /** The rows of the sample are as they were stored, and its roots verify new certificates, although `writeEveryKind` rotates the CA. */
@@ -165,6 +177,13 @@ describe.each(UPGRADED)('a cluster of release %s that is upgraded server by serv
 
   /** The three servers; the first one leads, and stays old for longest. */
   let servers: readonly [ClusterServer, ClusterServer, ClusterServer];
+
+  it('serves a new client agent with its old servers', async () => {
+    const early = cluster.clients[1]!;
+    await early.startAs(LICTOR);
+    await until(async () => (await early.fetch('/v1/kv/app/?keys')).ok, 'the new client reaches a server');
+    for (let change = 0; change < 3; change++) await expectCacheFollows(early);
+  });
 
   it('keeps the same state with a new follower beside an old leader', async () => {
     const leader = await cluster.agreed();
