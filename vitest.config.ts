@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { TEST_SEED } from './packages/test-kit/src/volume.ts';
 
 const QUICK = ['packages/*/src/**/*.test.ts', 'test/**/*.test.ts'];
 const LONG = ['packages/*/src/**/*.long.test.ts', 'test/**/*.long.test.ts'];
@@ -52,12 +52,6 @@ const NEVER = ['**/node_modules/**', '**/dist/**'];
 
 const FAST_CHECK = join(import.meta.dirname, 'test/fuzz/support/fast-check.ts');
 
-/** The seed follows from the files of the last commit, so that a run can be repeated and a rebase alone does not change it. */
-function seedOfCommit(): string {
-  const { stdout } = spawnSync('git', ['rev-parse', 'HEAD^{tree}'], { cwd: import.meta.dirname, encoding: 'utf8' });
-  return String(Number.parseInt(stdout?.slice(0, 6) ?? '', 16) || 1);
-}
-
 class SlowFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const first = FIRST.flatMap((part) => files.filter(({ moduleId }) => moduleId.includes(part)));
@@ -100,7 +94,7 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000, ...(suite === 'long' && { interval: 150 }) } },
     restoreMocks: true,
     env: {
-      LICTOR_TEST_SEED: process.env['LICTOR_TEST_SEED'] ?? seedOfCommit(),
+      LICTOR_TEST_SEED: String(TEST_SEED),
       // A test that lacks a region or credentials of its own must not get those of the machine on which it runs.
       AWS_EC2_METADATA_DISABLED: 'true',
     },

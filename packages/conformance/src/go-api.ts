@@ -1,6 +1,6 @@
 // Runs the tests of Consul's public Go client (module and version below) with Lictor as `consul` on PATH, and compares the outcome
 // with the lists in go-api/: every test in passing.txt must pass, and every other test must be in missing.json with a reason.
-// Usage: node go-api.ts [--update] [test-name-regex]
+// Usage: node go-api.ts [--update | --sample] [test-name-regex]
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { sampleOf } from '@lictor/test-kit';
 import { createTestCertificates } from './go-api-certificates.ts';
 
 const MODULE = 'github.com/hashicorp/consul/api';
@@ -31,13 +32,17 @@ const TIMEOUT = '20m';
  */
 const PARALLEL = Math.min(6, availableParallelism() + 1);
 
+/** The number of tests that `--sample` runs. Each starts an agent. */
+const SAMPLED = 50;
+
 type Outcome = 'pass' | 'fail' | 'skip';
 
 const update = process.argv.includes('--update');
 const pattern = process.argv.slice(2).find((argument) => !argument.startsWith('--'));
 
 const testBinary = compile();
-const outcomes = runTests(testBinary);
+const existing = listTests(testBinary);
+const outcomes = runTests(testBinary, process.argv.includes('--sample') ? sampleOf(existing, SAMPLED) : existing);
 process.exitCode = report(outcomes) ? 0 : 1;
 
 /** Compiles the client's tests once per version into the cache folder. */
@@ -59,7 +64,7 @@ function go(cwd: string, args: readonly string[]): string {
 }
 
 /** The tests read and write files in their source folder, so they run in a writable copy. */
-function runTests(binary: string): Map<string, Outcome> {
+function runTests(binary: string, names: readonly string[]): Map<string, Outcome> {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-go-api-'));
   try {
     const sources = go(join(CACHE, VERSION), ['list', '-m', '-f', '{{.Dir}}', MODULE]);
@@ -70,7 +75,7 @@ function runTests(binary: string): Map<string, Outcome> {
     symlinkSync(join(ROOT, 'packages', 'cli', 'bin', 'lictor'), join(folder, 'bin', 'consul'));
     writeFileSync(join(CACHE, 'last-run.log'), '');
     const outcomes = new Map<string, Outcome>();
-    let remaining = listTests(binary);
+    let remaining = names;
     // A panic in one test ends the process. The remaining tests run again without it.
     while (remaining.length > 0) {
       const finished = runOnce(binary, folder, remaining);
@@ -141,7 +146,8 @@ function report(all: Map<string, Outcome>): boolean {
       problems.push(`${name}: ${outcome}ed and has no reason in missing.json`);
   }
   for (const name of listed) if (reasons[name] !== undefined) problems.push(`${name}: is in passing.txt and in missing.json`);
-  if (pattern === undefined) for (const name of listed) if (!all.has(name)) problems.push(`${name}: is in passing.txt but did not run`);
+  if (pattern === undefined)
+    for (const name of listed) if (!existing.includes(name)) problems.push(`${name}: is in passing.txt but does not exist`);
   for (const problem of problems) process.stderr.write(`${problem}\n`);
   const skipped = [...all.values()].length - passing.length - problems.length;
   process.stdout.write(`${passing.length} passed, ${problems.length} failed, ${Math.max(0, skipped)} skipped\n`);

@@ -1,8 +1,10 @@
+import { spawnSync } from 'node:child_process';
+
 /** Whether tests run at their full volume, as in `.ci/deep`. */
 export const IS_DEEP = process.env['LICTOR_DEEP'] === '1';
 
-/** The seed of this run. `vitest.config.ts` derives it from the commit, unless `LICTOR_TEST_SEED` gives one. */
-export const TEST_SEED = Number(process.env['LICTOR_TEST_SEED'] ?? 1);
+/** The seed of this run. It follows from the commit, unless `LICTOR_TEST_SEED` gives one. */
+export const TEST_SEED = Number(process.env['LICTOR_TEST_SEED'] ?? seedOfCommit());
 
 /**
  * The first of a row of seeds, for tests that also demand that each kind of fault occurs. A short row meets that demand only for some seeds,
@@ -19,4 +21,10 @@ export function volume(usual: number, deep: number, name?: string): number {
 export function sampleOf<Item>(items: readonly Item[], count: number): readonly Item[] {
   if (IS_DEEP || process.env['LICTOR_REWRITE'] === '1') return items;
   return items.filter((_, position) => (position + TEST_SEED) % items.length < count);
+}
+
+/** The seed follows from the files of the last commit, so that a run can be repeated and a rebase alone does not change it. */
+function seedOfCommit(): number {
+  const { stdout } = spawnSync('git', ['rev-parse', 'HEAD^{tree}'], { cwd: import.meta.dirname, encoding: 'utf8' });
+  return Number.parseInt(stdout?.slice(0, 6) ?? '', 16) || 1;
 }
