@@ -24,6 +24,14 @@ describe('a member of a large pool', () => {
     expect(announced).toEqual(['b', 'c'].map((server) => [hostAddress(server), aliveOf('a', { incarnation: 2 })]));
   });
 
+  it('does not suspect a member that has returned during its probe', () => {
+    const driven = new DrivenSwim({ peers: ['b'] });
+    driven.passUntilSent('ping');
+    driven.receive(aliveOf('b', { incarnation: 2 })).pass(1000);
+    expect(driven.notices.map(({ type }) => type)).toContain('probe-failed');
+    expect(driven.state('b')).toBe('alive');
+  });
+
   it('refutes in its next datagram, although its queue is full', () => {
     const driven = new DrivenSwim();
     for (const alive of OTHERS) driven.receive(alive);

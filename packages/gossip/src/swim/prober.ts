@@ -13,6 +13,8 @@ import type { SwimState } from './state.ts';
 interface Probe {
   readonly seq: number;
   readonly node: Node;
+  /** The incarnation when the probe began. A member that has taken a higher one since, as after a restart, is alive. */
+  readonly incarnation: number;
   readonly sentMs: number;
   readonly timeoutAtMs: number;
   readonly endsAtMs: number;
@@ -85,7 +87,15 @@ export class Prober {
     if (intervalMs > probeIntervalMs) state.notice({ type: 'degraded-probe' });
     const timeoutMs = Math.min(state.awareness.scale(probeTimeoutMs), intervalMs);
     const times = { sentMs: state.nowMs, timeoutAtMs: state.nowMs + timeoutMs, endsAtMs: this.#nextMs };
-    const probe: Probe = { seq: state.nextSeq(), node, ...times, phase: 'waiting', asked: 0, nacks: new Set() };
+    const probe: Probe = {
+      seq: state.nextSeq(),
+      node,
+      incarnation: node.incarnation,
+      ...times,
+      phase: 'waiting',
+      asked: 0,
+      nacks: new Set(),
+    };
     this.#probe = probe;
     const ping: Message = { type: 'ping', seq: probe.seq, node: node.name, from: state.self.name };
     state.send(node.address, [ping, ...warningFor(state, node)]);
@@ -118,13 +128,13 @@ export class Prober {
     this.#state.notice({ type: 'probed', node: probe.node.name, tookMs: this.#state.nowMs - probe.sentMs });
   }
 
-  #fail({ node, asked, nacks, sentMs }: Probe): void {
+  #fail({ node, incarnation, asked, nacks, sentMs }: Probe): void {
     const state = this.#state;
     this.#probe = undefined;
     // A nack shows that this member can still receive messages. Each relay that sends none may be a sign of this member's own poor health.
     state.changeHealth(asked > 0 ? Math.max(0, asked - nacks.size) : 1);
     state.notice({ type: 'probe-failed', node: node.name, by: state.self.name });
     state.notice({ type: 'probed', node: node.name, tookMs: state.nowMs - sentMs });
-    handleSuspect(state, { type: 'suspect', node: node.name, incarnation: node.incarnation, from: state.self.name });
+    handleSuspect(state, { type: 'suspect', node: node.name, incarnation, from: state.self.name });
   }
 }
