@@ -180,6 +180,7 @@ describe.each(UPGRADED)('a cluster of release %s that is upgraded server by serv
 
   it('serves a new client agent with its old servers', async () => {
     const early = cluster.clients[1]!;
+    cpSync(join(sample.folder, 'c1/serf/local.keyring'), join(early.dataDir, 'serf/local.keyring'));
     await early.startAs(LICTOR);
     await until(async () => (await early.fetch('/v1/kv/app/?keys')).ok, 'the new client reaches a server');
     for (let change = 0; change < 3; change++) await expectCacheFollows(early);
