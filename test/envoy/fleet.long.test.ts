@@ -63,8 +63,14 @@ describe.runIf(process.platform === 'linux')('500 proxies with their own tokens 
 
   it('get an intention for * from one evaluation for each service, and one encoding on each server', async () => {
     const cost = await costOf(['auditor', 'backup'], (source) => fleet.allowEverywhere(source));
-    expect(cost).toMatchObject({ encoded: SERVERS, responses: PROXIES });
+    expect(cost).toMatchObject({ built: 0, encoded: SERVERS, responses: PROXIES });
     expect(cost['evaluated']).toBeLessThanOrEqual((SERVICES + 4) * SERVERS);
     expect(proxies.removedCount).toBe(0);
+  });
+
+  it('get a timeout of proxy-defaults from one encoding on each server, and keep the resources of their upstreams', async () => {
+    let timeoutMs = 1000;
+    const cost = await costOf(['local_app', 'local_app'], () => fleet.setProxyDefaults({ local_connect_timeout_ms: ++timeoutMs }));
+    expect(cost).toMatchObject({ built: 0, encoded: SERVERS, responses: PROXIES });
   });
 });

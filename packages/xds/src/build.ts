@@ -25,14 +25,27 @@ export interface BuildEnvironment extends EnvoyEnvironment {
   readonly discoversFilters?: boolean | undefined;
 }
 
-/** The functions that add the resources of each kind of proxy. A function whose work grows with the mesh works in steps. */
-const PARTS: Readonly<Partial<Record<ServiceKind, readonly ((set: ResourceSet) => Steps | void)[]>>> = {
+/** Adds resources. A part whose work grows with the mesh works in steps. */
+type Part = (set: ResourceSet) => Steps | void;
+
+/** The parts of a sidecar that accept calls. No other part reads its intentions, or the settings of its own application. */
+const INBOUND_PARTS: readonly Part[] = [addPublicListener, addExposedPaths];
+const PARTS: Readonly<Partial<Record<ServiceKind, readonly Part[]>>> = {
   'connect-proxy': [addPublicListener, addUpstreamListeners, addOutboundListener, addExposedPaths],
   'ingress-gateway': [addEdgeListeners],
   'api-gateway': [addEdgeListeners],
   'mesh-gateway': [addMeshGateway],
   'terminating-gateway': [addTerminatingGateway],
 };
+
+/** Resources, with what is needed to replace some of them later. */
+export interface Build {
+  readonly resources: Resources;
+  /** Where the instances of upstreams have gone. Undefined when that is not known, as after an extension. */
+  readonly membersUses: readonly MembersUse[] | undefined;
+  /** The names of the resources that the inbound parts have added, and their warnings. Undefined for a gateway, and after an extension. */
+  readonly inboundNames: string | undefined;
+}
 
 /**
  * Translates a snapshot into Envoy's configuration.
@@ -44,23 +57,24 @@ export function buildResources(snapshot: ProxySnapshot, environment: BuildEnviro
 
 /** `buildResources` with a step for each upstream, target or rule. */
 export function* buildResourcesInSteps(snapshot: ProxySnapshot, environment: BuildEnvironment = {}): Steps<Resources> {
-  return (yield* buildWithUses(snapshot, environment)).resources;
+  return (yield* buildParts(snapshot, environment, 'all')).resources;
 }
 
-/** Also tells where the instances of upstreams have gone, unless that is not known, as after an extension. */
-export function* buildWithUses(
-  snapshot: ProxySnapshot,
-  environment: BuildEnvironment,
-): Steps<{ readonly resources: Resources; readonly membersUses: readonly MembersUse[] | undefined }> {
+export function* buildParts(snapshot: ProxySnapshot, environment: BuildEnvironment, which: 'all' | 'inbound'): Steps<Build> {
   const set = new ResourceSet(snapshot, environment.discoversFilters, environment.publicRoots);
-  const parts = PARTS[set.registration.Kind];
+  const parts = which === 'inbound' ? INBOUND_PARTS : PARTS[set.registration.Kind];
   if (parts === undefined) throw new Error(`Envoy cannot run a service of the kind "${set.registration.Kind}"`);
-  for (const add of parts) yield* add(set) ?? [];
+  const inboundNames: string[] = [];
+  for (const add of parts) {
+    set.addedNames = INBOUND_PARTS.includes(add) ? inboundNames : undefined;
+    yield* add(set) ?? [];
+  }
   const trafficLog = set.config.flag('envoy_disable_traffic_reports') ? undefined : environment.trafficLog;
   const plain = set.finish();
   const extended = applyExtensions(plain, snapshot, environment);
   return {
     resources: trafficLog === undefined ? extended : addTrafficLoggers(extended, set, trafficLog, environment.envoyVersion),
     membersUses: extended === plain ? set.membersUses : undefined,
+    inboundNames: extended === plain && inboundNames.length > 0 ? inboundNames.join('\n') : undefined,
   };
 }

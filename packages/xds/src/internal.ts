@@ -18,4 +18,4 @@ export { decodeUntrusted, describeProtoFile, loadProtoType, type MessagePair, pr
 export { accessLogsOf } from './resources/access-logs.ts';
 export { explainRejection } from './resources/explain.ts';
 export { checkExtensionFields } from './extensions/apply.ts';
-export { replaceEndpoints, translateSnapshot, type Translation } from './translate.ts';
+export { translateSnapshot, type Translation, updateTranslation } from './translate.ts';

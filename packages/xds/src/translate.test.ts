@@ -5,12 +5,14 @@ import { TEST_SEED } from '@lictor/test-kit';
 import { expect, it } from 'vitest';
 import { ResourceEncoder } from './ads/index.ts';
 import { readSnapshot, SCENARIO_NAMES } from './testing/scenarios.ts';
-import { replaceEndpoints, translateSnapshot, type Translation } from './translate.ts';
+import { translateSnapshot, type Translation, updateTranslation } from './translate.ts';
 
 const PLACEHOLDERS = { ports: Array.from({ length: 10 }, (_, at) => 23_450 + at), folder: '/etc/scenario', peerClusterId: 'peer' };
-const ENVIRONMENT = { envoyVersion: '1.40.0', discoversFilters: true };
+const ENVIRONMENT = { envoyVersion: '1.40.0', discoversFilters: true, trafficLog: { cluster: 'local_agent', name: 'log' } };
 const random = seededRandom(TEST_SEED);
 const pick = <T>(items: readonly T[]): T => items[Math.floor(random.float() * items.length)]!;
+
+const SNAPSHOTS = new Map(SCENARIO_NAMES.map((name) => [name, readSnapshot(name, PLACEHOLDERS)]));
 
 function randomEndpoints(count: number): MeshEndpoint[] {
   return Array.from({ length: count }, (_, at) => ({
@@ -25,6 +27,7 @@ function randomEndpoints(count: number): MeshEndpoint[] {
 }
 
 function withOtherInstances(snapshot: ProxySnapshot): ProxySnapshot {
+  if (Object.keys(snapshot.Upstreams).length === 0) return snapshot;
   const [id, upstream] = pick(Object.entries(snapshot.Upstreams));
   const target = pick(Object.keys(upstream.Chain.Targets));
   const Endpoints = { ...upstream.Endpoints, [target]: randomEndpoints(pick([0, 1, 2, 3, 3, 12])) };
@@ -32,29 +35,61 @@ function withOtherInstances(snapshot: ProxySnapshot): ProxySnapshot {
   return { ...snapshot, Upstreams: { ...snapshot.Upstreams, [id]: { ...upstream, Endpoints, Unhealthy } } };
 }
 
+function withOtherIntentions(snapshot: ProxySnapshot): ProxySnapshot {
+  const { Intentions, JwtProviders } = pick([...SNAPSHOTS.values()]).Inbound;
+  return { ...snapshot, Inbound: { ...snapshot.Inbound, Intentions, JwtProviders, DefaultAllow: pick([true, false]) } };
+}
+
+function withOtherLeaf(snapshot: ProxySnapshot): ProxySnapshot {
+  return { ...snapshot, Leaf: { ...snapshot.Leaf, CertPEM: String(random.float()) } };
+}
+
+function withOtherRoots(snapshot: ProxySnapshot): ProxySnapshot {
+  const Roots = snapshot.Roots.Roots.map((root) => ({ ...root, RootCert: String(random.float()) }));
+  return { ...snapshot, Roots: { ...snapshot.Roots, Roots } };
+}
+
+function withOtherSetting(snapshot: ProxySnapshot): ProxySnapshot {
+  const key = pick([
+    'local_connect_timeout_ms',
+    'local_idle_timeout_ms',
+    'local_request_timeout_ms',
+    'max_inbound_connections',
+    'max_request_headers_kb',
+    'xds_fetch_timeout_ms',
+  ]);
+  return { ...snapshot, Inbound: { ...snapshot.Inbound, Config: { ...snapshot.Inbound.Config, [key]: pick([0, 7, 70, 'invalid']) } } };
+}
+
+function withOtherPeers(snapshot: ProxySnapshot): ProxySnapshot {
+  const Peers = snapshot.Inbound.Peers?.length ? [] : [...SNAPSHOTS.values()].find(({ Inbound }) => Inbound.Peers)!.Inbound.Peers!;
+  return { ...snapshot, Inbound: { ...snapshot.Inbound, Peers } };
+}
+
 function versionsOf({ resources }: Translation): string[] {
   return Object.values(resources).flatMap((byName) => [...byName.values()].map(({ name, version }) => `${name} ${version}`));
 }
 
-it('gives a proxy the same resources by replacing its endpoints as by building all of them', () => {
+it('gives a proxy the same resources and warnings by updating some as by building all of them', () => {
   const encoder = new ResourceEncoder();
   const translate = (snapshot: ProxySnapshot) => runToEnd(translateSnapshot(snapshot, ENVIRONMENT, encoder, undefined));
-  let replacedCount = 0;
-  for (const name of SCENARIO_NAMES) {
-    let last = translate(readSnapshot(name, PLACEHOLDERS));
-    for (let round = 0; round < 40 && Object.keys(last.snapshot.Upstreams).length > 0; round++) {
-      const snapshot = withOtherInstances(last.snapshot);
-      const replaced = runToEnd(replaceEndpoints(last, snapshot, encoder));
-      last = replaced ?? translate(snapshot);
+  const changes = [withOtherInstances, withOtherIntentions, withOtherLeaf, withOtherRoots, withOtherSetting];
+  const updatedBy = new Set<unknown>();
+  for (const [name, first] of SNAPSHOTS) {
+    let last = translate(first);
+    for (let round = 0; round < 60; round++) {
+      const change = round === 30 ? withOtherPeers : pick(changes);
+      const snapshot = change(round % 2 === 0 ? last.snapshot : withOtherInstances(last.snapshot));
+      const updated = runToEnd(updateTranslation(last, snapshot, ENVIRONMENT, encoder));
+      last = updated ?? translate(snapshot);
+      if (updated === undefined) continue;
       // The copy shares no object with an earlier snapshot, and so no result.
-      expect(versionsOf(last), name).toEqual(versionsOf(translate(structuredClone(snapshot))));
-      if (replaced !== undefined) replacedCount++;
+      const expected = translate(structuredClone(snapshot));
+      expect([versionsOf(updated), updated.warnings], `${name}, ${change.name}`).toEqual([versionsOf(expected), expected.warnings]);
+      updatedBy.add(change);
     }
-    const { Inbound } = last.snapshot;
-    const denying = { ...last.snapshot, Inbound: { ...Inbound, DefaultAllow: !Inbound.DefaultAllow } };
-    expect(runToEnd(replaceEndpoints(last, denying, encoder))).toBeUndefined();
   }
-  expect(replacedCount).toBeGreaterThan(20);
+  expect(updatedBy).toEqual(new Set(changes));
 });
 
 it('encodes each resource once for proxies whose translations take turns, also when the first is cancelled', () => {

@@ -12,11 +12,11 @@ import {
   decodeAdsRequest,
   encodeAdsResponse,
   explainRejection,
-  replaceEndpoints,
   type ResourceEncoder,
   type TrafficLog,
   translateSnapshot,
   type Translation,
+  updateTranslation,
 } from '@lictor/xds/internal';
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
@@ -159,10 +159,10 @@ export class AdsStream {
     this.#unbuilt = undefined;
     this.#isBuilding = true;
     try {
-      let built = this.#built && (yield* replaceEndpoints(this.#built, snapshot, encoder));
+      const environment = { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true };
+      let built = this.#built && (yield* updateTranslation(this.#built, snapshot, environment, encoder));
       if (built === undefined) {
         metrics.incrCounter('xds.server.built');
-        const environment = { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true };
         built = yield* translateSnapshot(snapshot, environment, encoder, this.#built);
       }
       this.#session.update(built.resources);

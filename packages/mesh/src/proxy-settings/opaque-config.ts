@@ -70,5 +70,5 @@ export class OpaqueConfig {
 
 /** HCL turns a block into a list of objects. */
 function fieldsOf(block: unknown): [string, unknown][] {
-  return [block].flat().flatMap((fields) => Object.entries(fields ?? {}));
+  return Array.isArray(block) ? block.flatMap((fields) => Object.entries(fields ?? {})) : Object.entries(block ?? {});
 }

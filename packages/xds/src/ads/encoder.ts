@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { compactBytes, memoised, sameValue, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
+import { compactBytes, memoised, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
 import { LictorError } from '@lictor/protocol';
 import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
@@ -20,7 +20,6 @@ const VERSION_LENGTH = 32;
 
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
 export class ResourceEncoder {
-  readonly #sources = new WeakMap<EncodedResource, Resource>();
   readonly #byVersion = new WeakValueMap<string, EncodedResource>();
   /** The encodings that have begun. A large one takes several slices, between which thousands of other proxies ask for the same. */
   readonly #begun = new WeakValueMap<string, () => Steps<EncodedResource>>();
@@ -35,7 +34,7 @@ export class ResourceEncoder {
 
   /**
    * Works in short steps, between which the caller can let the event loop turn.
-   * @param before the proxy's last result. Most resources are unchanged, and comparing them costs less than hashing them
+   * @param before the proxy's last result, whose maps are reused for the kinds that are unchanged
    * @throws LictorError `invalid-argument` that names the resource which does not fit its type
    */
   *encode(resources: Resources, before?: EncodedResources): Steps<EncodedResources> {
@@ -56,11 +55,7 @@ export class ResourceEncoder {
   *#encodeAll(kind: ResourceKind, resources: Resources, before: EncodedResources | undefined): Steps<ResourcesByName> {
     const byName = new Map<string, EncodedResource>();
     for (const resource of resources[kind] ?? []) {
-      const last = before?.[kind]?.get(resourceName(resource));
-      const encoded =
-        last !== undefined && sameValue(this.#sources.get(last), resource)
-          ? last
-          : yield* kind === 'endpoints' ? this.encodeEndpoints(resource) : this.#encodeOne(kind, resource);
+      const encoded = yield* kind === 'endpoints' ? this.encodeEndpoints(resource) : this.#encodeOne(kind, resource);
       byName.set(encoded.name, encoded);
       yield;
     }
@@ -86,7 +81,6 @@ export class ResourceEncoder {
     const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
     const encoded = { name: resourceName(resource), version, ...references, bytes: compactBytes(yield* encodeAny(kind, resource)) };
     this.#byVersion.set(version, encoded);
-    this.#sources.set(encoded, resource);
     this.#onEncoded?.();
     return encoded;
   }

@@ -52,6 +52,8 @@ export class ResourceSet {
   readonly clusterNames: ClusterNames;
   /** Undefined once the instances of an upstream have gone into a resource in another way. */
   membersUses: MembersUse[] | undefined = [];
+  /** While this is set, it gets the kind and name of each resource that is added, and each warning. */
+  addedNames: string[] | undefined;
   readonly #warnings = new Set<string>();
   readonly #byKind: { readonly [Kind in ResourceKind]: Map<string, Resource<Kind>> } = {
     secrets: new Map(),
@@ -74,14 +76,19 @@ export class ResourceSet {
     this.ads = { ads: {}, resource_api_version: 'V3', initial_fetch_timeout: maybeDuration(this.config.count('xds_fetch_timeout_ms')) };
   }
 
-  readonly warn: Warn = (problem) => void this.#warnings.add(problem);
+  readonly warn: Warn = (problem) => {
+    this.#warnings.add(problem);
+    this.addedNames?.push(problem);
+  };
 
   /** Returns the name. Of two resources with one name the first stays, as when two upstreams lead to the same target. */
   add<Kind extends ResourceKind>(kind: Kind, name: string, fields: NoInfer<Resource<Kind>>): string {
+    if (this.#byKind[kind].has(name)) return name;
+    this.addedNames?.push(kind, name);
     const key = kind === 'endpoints' ? 'cluster_name' : 'name';
     // A resource that has its name already stays the same object, by which the encoder knows one that proxies share.
     const isNamed = kind === 'endpoints' && key in fields;
-    if (!this.#byKind[kind].has(name)) this.#byKind[kind].set(name, isNamed ? fields : { [key]: name, ...fields });
+    this.#byKind[kind].set(name, isNamed ? fields : { [key]: name, ...fields });
     return name;
   }
 
