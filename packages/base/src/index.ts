@@ -12,7 +12,7 @@ export { memoised, SharedResults } from './memoised.ts';
 export { atMostAtATime, type InTurn, oneAtATime } from './one-at-a-time.ts';
 export { type Part, type Parts, partsOf } from './parts.ts';
 export * from './ports/index.ts';
-export { sameFields, sameValue } from './same-value.ts';
+export { canonicalJson, sameFields, sameValue } from './same-value.ts';
 export { seededRandom } from './seeded-random.ts';
 export { shareCalls } from './share-calls.ts';
 export { isShortage } from './shortage.ts';

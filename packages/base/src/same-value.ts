@@ -25,3 +25,16 @@ export function sameFields(left: object, right: object, ignored?: readonly strin
     keys.length === sharedCount || keys.every((key) => b[key] === undefined || Object.hasOwn(a, key) || ignored?.includes(key) === true)
   );
 }
+
+/** Returns the same text for equal values, whatever the order of their keys. An absent field equals an undefined one. */
+export function canonicalJson(value: unknown): string {
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
+  const fields: string[] = [];
+  for (const key of Object.keys(value).sort()) {
+    const field = (value as Readonly<Record<string, unknown>>)[key];
+    if (field !== undefined) fields.push(`${JSON.stringify(key)}:${canonicalJson(field)}`);
+  }
+  return `{${fields.join(',')}}`;
+}

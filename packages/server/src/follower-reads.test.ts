@@ -85,6 +85,25 @@ describe('a server that does not lead', () => {
     await expect.poll(() => former.metrics.get('rpc.queries_blocking')).toBe(0);
   });
 
+  it('gives a subscriber the same chain again when proxy-defaults have changed in a way that does not concern it', async () => {
+    const { cluster, addReplica } = await startCluster();
+    const { port } = (await addReplica('replica')).server;
+    const first = await until(async () => {
+      const reply = await port
+        .call('DiscoveryChain.Get', { service: 'db', compileDatacenter: '' }, { wantsUpdates: true })
+        .catch(() => undefined);
+      return reply?.updates !== undefined && reply;
+    });
+    const chains: unknown[] = [];
+    first.updates?.follow({ onUpdate: ({ value }) => chains.push(value), onEnd: () => undefined });
+    for (const [at, Config] of [{ protocol: 'http' }, { protocol: 'http', local_connect_timeout_ms: 1 }].entries()) {
+      await (await cluster.leader()).server.port.call('ConfigEntry.Apply', { entry: { Kind: 'proxy-defaults', Name: 'global', Config } });
+      await expect.poll(() => chains).toHaveLength(at + 1);
+    }
+    expect(chains[0]).toMatchObject({ Protocol: 'http' });
+    expect(chains[1]).toBe(chains[0]);
+  });
+
   it('gets no vote as a read replica, while a server that joins later does', async () => {
     const { cluster, addReplica } = await startCluster();
     const { server, config } = await addReplica('replica');

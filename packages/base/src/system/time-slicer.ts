@@ -187,7 +187,7 @@ class TimeSlicer implements TurnBudget {
     const outcome = queue[0]?.() ?? 'finished';
     if (outcome === 'preempted') queue.push(queue.shift()!);
     else if (outcome !== 'unfinished') queue.shift();
-    // A queue that is alone has nobody to make way for, and most steps are shorter than this move.
+    // A single queue keeps its place, because moving it to the end of the rotation takes longer than most steps.
     if (queue.length > 0 && this.#rotation.size === 1) return outcome;
     this.#rotation.delete(queue);
     if (queue.length > 0) this.#rotation.add(queue);

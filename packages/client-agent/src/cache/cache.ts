@@ -10,7 +10,7 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
-import { atMostAtATime, type BucketRate, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
+import { atMostAtATime, type BucketRate, canonicalJson, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
 import type { ReadMethod, ReadReply, Subscription } from '@lictor/protocol/internal';
@@ -231,7 +231,7 @@ export class Cache implements AgentCache {
   }
 
   #slot(type: ReadMethod, request: unknown, options: EntryOptions, authorizer?: Authorizer): Slot {
-    const key = permissionsKey(type, authorizer) + entryKey(type, request, options);
+    const key = permissionsKey(type, authorizer) + entryKey(type, canonicalJson(request), options);
     const nowMs = this.#deps.clock.monotonic();
     let slot = this.#slots.get(key);
     if (slot === undefined) {

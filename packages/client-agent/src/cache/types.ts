@@ -28,11 +28,11 @@ export function isBackgroundType(method: ReadMethod): boolean {
 }
 
 /** The identity of an entry: equal for the same type, datacenter, token and request. */
-export function entryKey(type: CacheType, request: unknown, options: Pick<CacheOptions, 'token' | 'datacenter'>): string {
+export function entryKey(type: CacheType, requestJson: string, options: Pick<CacheOptions, 'token' | 'datacenter'>): string {
   // The lengths stand first, so that no token or datacenter can be mistaken for a part of its neighbour.
   const token = options.token.reveal();
   const datacenter = options.datacenter ?? '';
-  return [type, datacenter.length, datacenter, token.length, token, requestKey(request)].join('|');
+  return [type, datacenter.length, datacenter, token.length, token, requestJson].join('|');
 }
 
 const permissionsKeys = new WeakMap<Authorizer, string>();
@@ -47,28 +47,4 @@ export function permissionsKey(type: ReadMethod, authorizer: Authorizer | undefi
   let key = permissionsKeys.get(authorizer);
   if (key === undefined) permissionsKeys.set(authorizer, (key = `${++permissionsCount}|`));
   return key;
-}
-
-const known = new WeakMap<object, string>();
-
-/**
- * Returns the same text for equal requests, whatever the order of their keys. Missing and undefined members are equal. The text is cached,
- * because requests are never changed after their creation.
- */
-function requestKey(request: unknown): string {
-  if (typeof request !== 'object' || request === null) return textOf(request);
-  let key = known.get(request);
-  if (key === undefined) known.set(request, (key = textOf(request)));
-  return key;
-}
-
-function textOf(request: unknown): string {
-  if (typeof request !== 'object' || request === null) return JSON.stringify(request) ?? 'undefined';
-  if (Array.isArray(request)) return `[${request.map(textOf).join(',')}]`;
-  const parts: string[] = [];
-  for (const key of Object.keys(request).sort()) {
-    const value = (request as Record<string, unknown>)[key];
-    if (value !== undefined) parts.push(`${JSON.stringify(key)}:${textOf(value)}`);
-  }
-  return `{${parts.join(',')}}`;
 }

@@ -66,7 +66,8 @@ export function watchReads(
     request: CacheRequest<T>,
     { dependsOn = NOTHING, ...options }: ReadOptions,
   ): CacheUpdate<T> => {
-    const key = entryKey(type, request, options);
+    // Sorting the keys would cost more than the read. Two orders of one request are two watches of the same entry.
+    const key = entryKey(type, JSON.stringify(request), options);
     const before = entries.get(key);
     const mustRevalidate = before !== undefined && dependsOn.some((value, at) => value !== before.dependsOn[at]);
     let entry = before;
@@ -82,7 +83,8 @@ export function watchReads(
       started.end = cache.listen(type, request, { ...options, mustRevalidate }, (update) => {
         started.update = update;
         started.version = ++version;
-        if (started.end !== undefined) requestRun();
+        // A run that has not read the entry yet will see this update, or will end the watch.
+        if (started.end !== undefined && started.lastRun === run) requestRun();
       });
       if (before !== undefined) before.version = Infinity;
       before?.end?.();

@@ -241,6 +241,22 @@ describe('several watched reads', () => {
     expect(lastCalls.values().every(({ signal }) => signal?.aborted)).toBe(true);
   });
 
+  it('do not run again for a change that has arrived while the run waited for its turn', async () => {
+    const { clock, store, cache, ended } = setUp();
+    const seen: string[] = [];
+    watchReads(cache, ended.signal, async (read) => {
+      await new Promise<void>((resolve) => clock.setTimer(200, resolve));
+      seen.push(['a', 'b'].map((key) => read('KVS.ListKeys', keysBelow(key), { token: NO_TOKEN }).value?.[0]).join());
+    });
+    await clock.advance(5_000);
+    seen.length = 0;
+    store.set('a', '1');
+    await clock.advance(100);
+    store.set('b', '2');
+    await clock.advance(1_000);
+    expect(seen).toEqual(['1,2']);
+  });
+
   it('run at most as often as a pause at the end of the run allows', async () => {
     const { clock, store, cache, ended } = setUp();
     const seen: (string | undefined)[] = [];

@@ -156,16 +156,17 @@ describe('blocked queries', () => {
     expect(store.notifier.size).toBe(0);
   });
 
-  it('answer thousands of callers over several turns of the event loop', async () => {
+  it('answer thousands of callers over several turns of the event loop, of which the first is short', async () => {
     set(['a', '1']);
     const waiting = Array.from({ length: 2000 }, () => block('a', 1));
     let answered = 0;
     for (const each of waiting) void each.then(() => answered++);
     set(['a', '2']);
     await new Promise((resolve) => setImmediate(resolve));
-    expect(answered).toBe(512);
+    expect(answered).toBe(8);
     await clock.advance(0);
     expect(answered).toBe(2000);
+    expectNothingLeft();
   });
 
   it('all fail when the server stops', async () => {

@@ -15,8 +15,8 @@ export interface Evaluation {
   readonly dependencies?: Dependencies | undefined;
 }
 
-/** Evaluates a query with a reader that records what is read. */
-export type Evaluate = (reader: TableReader) => Evaluation;
+/** Evaluates a query with a reader that records what is read. `last` is the query's previous result. */
+export type Evaluate = (reader: TableReader, last?: Evaluation) => Evaluation;
 
 export interface BlockOptions {
   readonly minIndex: number;
@@ -38,6 +38,8 @@ const MAX_SEEN_KEYS = 4096;
 /** The time in ms that one turn of the event loop may spend on evaluations if the process's budget allows, and the number of callers that it may answer. */
 const TURN_MS = 5;
 const TURN_ANSWERS = 512;
+/** No answer of a turn leaves before all of them are ready, so a burst that needs several turns begins with a short one. */
+const FIRST_TURN_ANSWERS = 8;
 /** The range of the pause after an answer, in which the changes of a query are gathered. A shorter one is not worth its timer. */
 const MIN_PAUSE_MS = 25;
 const MAX_PAUSE_MS = 1000;
@@ -53,8 +55,6 @@ export interface Caller {
   readonly evaluate: Evaluate;
   resolve(evaluation: Evaluation): void;
   reject(error: LictorError): void;
-  /** Is called as soon as the wait is over, which may be some turns before the answer. */
-  release?(): void;
 }
 
 /** A query with its last answer. The answer is current as long as `waiter` is armed. */
@@ -135,14 +135,27 @@ export class SharedQueries {
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {
         this.remove(query, caller);
-        reject(cancelled());
+        caller.reject(cancelled());
       };
       const timer = this.#clock.setTimer(waitMs, () => this.#timeOut(query, caller, lowestIndex));
       const release = (): void => {
         timer.cancel();
         signal?.removeEventListener('abort', onAbort);
       };
-      const caller: Caller = { minIndex, isStale, watch, evaluate, resolve, reject, release };
+      const caller: Caller = {
+        minIndex,
+        isStale,
+        watch,
+        evaluate,
+        resolve: (evaluation) => {
+          release();
+          resolve(evaluation);
+        },
+        reject: (error) => {
+          release();
+          reject(error);
+        },
+      };
       signal?.addEventListener('abort', onAbort, { once: true });
       this.add(query, caller);
     });
@@ -239,7 +252,7 @@ export class SharedQueries {
 
   #evaluate(query: SharedQuery): void {
     const reader = this.#store.reader();
-    query.evaluation = query.evaluate(reader);
+    query.evaluation = query.evaluate(reader, query.evaluation);
     query.rows = reader.rowsRead;
     const { notifier } = this.#store;
     if (query.waiter === undefined) query.waiter = notifier.wait(reader.dependencies(), (reason) => this.#onWake(query, reason));
@@ -262,17 +275,18 @@ export class SharedQueries {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     // A microtask runs after the writers got their answers, and once for all batches of this turn.
-    queueMicrotask(() => this.#turn());
+    queueMicrotask(() => this.#turn(true));
   }
 
   /** Delivers answers first, then evaluates queries. Remaining work is left to the next turn. */
-  #turn(): void {
+  #turn(isFirst: boolean): void {
     const budget = turnBudgetOf(this.#clock);
     const startMs = this.#clock.monotonic();
     const deadlineMs = startMs + Math.min(TURN_MS, budget.restMs);
     let answersLeft = TURN_ANSWERS;
     do {
       if (this.#changedWatches.length > 0) this.#collectChanged();
+      if (isFirst && this.#answers.length > TURN_ANSWERS) answersLeft = Math.min(answersLeft, FIRST_TURN_ANSWERS);
       const due = this.#answers.splice(0, answersLeft);
       answersLeft -= due.length;
       for (const answer of due) answer();
@@ -284,7 +298,7 @@ export class SharedQueries {
     } while (this.#hasWork && this.#clock.monotonic() < deadlineMs);
     budget.charge(this.#clock.monotonic() - startMs);
     this.#isScheduled = this.#hasWork;
-    if (this.#isScheduled) this.#clock.setTimer(0, () => this.#turn());
+    if (this.#isScheduled) this.#clock.setTimer(0, () => this.#turn(false));
   }
 
   #collectChanged(): void {
@@ -360,7 +374,6 @@ export class SharedQueries {
   #release(caller: Caller): void {
     this.#blocked--;
     if (caller.watch !== undefined) this.#watched.get(caller.watch)?.delete(caller);
-    caller.release?.();
   }
 
   #wasSeen(key: string): boolean {

@@ -1,4 +1,4 @@
-import { sameValue } from '@lictor/base';
+import { canonicalJson, sameValue } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
 import { type Clock, LictorError, type Metrics, type QueryOptions, type Secret } from '@lictor/protocol';
@@ -229,10 +229,12 @@ export class StateReads {
    * nor its token.
    */
   #evaluation({ method, read, request }: RepeatedRead, { authorizer }: IndexedAuthorizer): Evaluate {
-    return (reader) => {
+    return (reader, last) => {
       this.#deps.metrics.incrCounter('rpc.query_evaluated');
       const { index, value, resultsFilteredByAcls } = evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
-      return { index, value, resultsFilteredByAcls, dependencies: reader.dependencies() };
+      // Every chain depends on proxy-defaults, and few change with it. One that stays the same object wakes no proxy.
+      const isUnchanged = method.name === 'DiscoveryChain.Get' && sameValue(value, last?.value);
+      return { index, value: isUnchanged ? last?.value : value, resultsFilteredByAcls, dependencies: reader.dependencies() };
     };
   }
 
@@ -318,14 +320,4 @@ class QueryContext implements ReadContext {
   noteFiltered(): void {
     this.isFiltered = true;
   }
-}
-
-/** Serialises a request so that equal requests give equal text, independent of the order of keys. Undefined fields are omitted. */
-function canonicalJson(value: unknown): string {
-  if (typeof value === 'bigint') return `${value}n`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  fields.sort(([left], [right]) => (left < right ? -1 : 1));
-  return `{${fields.map(([key, field]) => `${JSON.stringify(key)}:${canonicalJson(field)}`).join(',')}}`;
 }
