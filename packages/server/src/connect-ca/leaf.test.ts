@@ -1,7 +1,8 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Authorizer } from '@lictor/mesh';
 import { allowAll } from '@lictor/mesh/internal';
 import { createCsr, generatePrivateKey, parseCertificate } from '@lictor/pki';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { caRequest, useTestCa } from './testing/harness.ts';
 
 const mesh = useTestCa();
@@ -21,6 +22,24 @@ describe('signing a leaf', () => {
     expect(value.SerialNumber).toMatch(/^[0-9a-f]{2}(:[0-9a-f]{2})*$/);
     expect(value).not.toHaveProperty('PrivateKeyPEM');
     expect(index).toBeLessThanOrEqual(mesh.harness.store.appliedIndex);
+  });
+
+  it('verifies and signs a burst of requests in slices, between which the event loop turns', async () => {
+    const { harness } = mesh;
+    mesh.ca = harness.createCa({ caConfig: caRequest({ CSRMaxPerSecond: 0 }) });
+    await mesh.ca.start();
+    const csr = await harness.csr(harness.serviceId('web'));
+    // Each verification and each signature takes a millisecond.
+    let workMs = 0;
+    const startMs = harness.clock.monotonic();
+    vi.spyOn(harness.clock, 'monotonic').mockImplementation(() => startMs + workMs);
+    const authorizer: Authorizer = { ...allowAll, allows: () => ++workMs > 0 };
+    const signed = Array.from({ length: 40 }, () => mesh.ca.sign(csr, authorizer).then(() => workMs++));
+    for (let beforeMs = 0; beforeMs < 80; beforeMs = workMs) {
+      await nextTurn();
+      expect(workMs - beforeMs).toBeLessThan(10);
+    }
+    await Promise.all(signed);
   });
 
   it('never uses a serial number twice', async () => {

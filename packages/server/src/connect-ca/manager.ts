@@ -1,7 +1,8 @@
-import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue } from '@lictor/base';
+import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue, type Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import type { Authorizer } from '@lictor/mesh';
 import type { IngressPlace } from '@lictor/mesh/internal';
-import { parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
+import { type LeafSigningRequest, parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
 import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
 import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Timer } from '@lictor/protocol';
 import { sameContent } from '../fsm/catalog/same-content.ts';
@@ -63,6 +64,7 @@ export class ConnectCa implements LeaderTask {
   readonly #deps: CaProvidersDeps;
   readonly #providers: CaProviders;
   readonly #limiter: SigningLimiter;
+  readonly #requests: SliceQueue;
   readonly #inTurn = oneAtATime();
   #active: ActiveCa | undefined;
   /** Exists from `start` until `stop` aborts it, so that work from an earlier leadership has no effect on this one. */
@@ -75,6 +77,7 @@ export class ConnectCa implements LeaderTask {
     this.#config = config;
     this.#deps = deps;
     this.#limiter = new SigningLimiter(deps.clock);
+    this.#requests = new SliceQueue(deps.clock);
     this.#providers = new CaProviders(deps);
   }
 
@@ -123,14 +126,20 @@ export class ConnectCa implements LeaderTask {
     const { trustDomain, common, root } = await this.#ready();
     this.#renewIfFromFuture(root);
     try {
-      const csr = parseCsr(csrPem);
-      const ingressNames = (service: string) => dnsNamesOf(this.#deps.reader(), service, this.#config);
-      const id = authorizeIdentity(csr, authorizer, { trustDomain, datacenter: this.#config.datacenter, ingressNames });
+      const { csr, id } = await this.#requests.runNow(this.#verify(csrPem, authorizer, trustDomain));
       // The CA is read again after the wait, because the root may have been rotated.
       return await this.#limiter.run(common, () => issueLeaf(this.#requireActive(), csr, id, this.#deps));
     } catch (thrown) {
       throw fromPkiError(thrown);
     }
+  }
+
+  /** Each step takes a fifth of a millisecond, and all agents send their requests together after a restart. */
+  *#verify(csrPem: string, authorizer: Authorizer, trustDomain: string): Steps<LeafSigningRequest> {
+    const csr = parseCsr(csrPem);
+    yield;
+    const ingressNames = (service: string) => dnsNamesOf(this.#deps.reader(), service, this.#config);
+    return { csr, id: authorizeIdentity(csr, authorizer, { trustDomain, datacenter: this.#config.datacenter, ingressNames }) };
   }
 
   /** No timer notices that a clock was set back, but agents then ask for new leaves. */

@@ -1,3 +1,4 @@
+import { SliceQueue } from '@lictor/base/system';
 import { BuiltinCaProvider, type BuiltinCaRecord, type BuiltinCaStore, type CaProviderFactory, createCaProvider } from '@lictor/pki';
 import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
 import { LictorError, type Random, Secret } from '@lictor/protocol';
@@ -49,7 +50,8 @@ export class CaProviders {
 }
 
 /** Stores the built-in provider's records in the replicated state. Private keys are in plain text there: in the log, the table and snapshots. */
-export function createReplicatedCaStore(deps: Pick<LeaderTaskDeps, 'reader' | 'propose'>): BuiltinCaStore {
+export function createReplicatedCaStore(deps: Pick<LeaderTaskDeps, 'clock' | 'reader' | 'propose'>): BuiltinCaStore {
+  const signatures = new SliceQueue(deps.clock);
   return {
     load: (id): BuiltinCaRecord | undefined => {
       const row = deps.reader().peek(caProviderTable, id);
@@ -63,6 +65,11 @@ export function createReplicatedCaStore(deps: Pick<LeaderTaskDeps, 'reader' | 'p
       const body: ProviderRecordId = { id };
       await deps.propose(CA_DELETE_PROVIDER_RECORD, body);
     },
-    nextSerial: async () => (await deps.propose<number>(CA_NEXT_SERIAL, {})).result,
+    nextSerial: async () => {
+      const { result } = await deps.propose<number>(CA_NEXT_SERIAL, {});
+      // One batch of the log has many serial numbers, and each is followed by a signature of up to several milliseconds.
+      await signatures.turn();
+      return result;
+    },
   };
 }
