@@ -1,4 +1,4 @@
-import { shuffled } from '@lictor/base';
+import { memoised, shuffled } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config';
 import type { Random, Secret } from '@lictor/protocol';
 import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
@@ -9,6 +9,11 @@ import type { DnsRequest, Resolution } from './record.ts';
 /** An estimate of the memory of a record with its encoded parts. */
 const RECORD_BYTES = 2048;
 const ID_BYTES = 2;
+/** Three answers have six orders, whose messages need less memory than their records. */
+const MAX_ANSWERS_OF_KEPT_MESSAGE = 3;
+
+/** The encoded messages of a question, by the order of their answers. They are strings, because a small buffer would hold its whole pool. */
+const messagesOf = memoised((_resolved: Resolved): string[] => []);
 
 /** A decoded request with its records. */
 export interface Resolved {
@@ -29,8 +34,8 @@ export interface ResolutionRecording {
 }
 
 /**
- * The kept records of questions, by the bytes of their messages. A message is put together anew for each request, from records that are
- * already encoded, so that every client gets an order and a choice of its own.
+ * The kept records of questions, by the bytes of their messages. The records are shuffled for each request, so that every client gets
+ * an order and a choice of its own.
  */
 export class KeptResolutions {
   readonly #answers = new KeptAnswers<Resolved & KeptAnswer>();
@@ -62,10 +67,18 @@ export class KeptResolutions {
   }
 }
 
-/** Puts the answer to one message together from kept records. */
-export function encodeKept({ request, resolution }: Resolved, message: Buffer, options: FitOptions, random: Random): Buffer {
-  const ordered = resolution.order === 'random' ? { ...resolution, answers: shuffled(resolution.answers, random) } : resolution;
-  return fitResponse({ ...request, id: message.readUInt16BE(0) }, ordered, options);
+/** Puts the answer to one message together from kept records. They end with the configuration, so their options for UDP stay the same. */
+export function encodeKept(resolved: Resolved, message: Buffer, options: FitOptions, random: Random): Buffer {
+  const { request, resolution } = resolved;
+  const answers = resolution.order === 'random' ? shuffled(resolution.answers, random) : resolution.answers;
+  const encode = (): Buffer => fitResponse(request, { ...resolution, answers }, options);
+  let response: Buffer;
+  if (options.transport === 'udp' && answers.length <= MAX_ANSWERS_OF_KEPT_MESSAGE) {
+    const order = answers.reduce((number, answer) => number * answers.length + resolution.answers.indexOf(answer), 0);
+    response = Buffer.from((messagesOf(resolved)[order] ??= encode().toString('latin1')), 'latin1');
+  } else response = encode();
+  response.writeUInt16BE(message.readUInt16BE(0));
+  return response;
 }
 
 /** An estimate of the memory of kept records. */
