@@ -80,7 +80,7 @@ export class PushPull {
   }
 
   #merge(theirs: PushPullMessage, join: boolean): void {
-    // A new member has nobody to tell of the pool that it joins. A large table would fill its broadcasts for many minutes.
+    // The pool already knows what a new member learns from it, and a large table would fill that member's broadcasts for many minutes.
     this.#state.isMuted = this.#state.table.size === 1 && theirs.members.length > LARGE_POOL;
     for (const record of theirs.members) handleRecord(this.#state, record);
     this.#state.isMuted = false;

@@ -24,7 +24,7 @@ export interface RestartOptions {
 }
 
 export interface RestartFigures {
-  /** The time from the return of the last member until the servers, and until all members, have everybody as alive for good. */
+  /** The time from the return of the last member until the servers, and until all members, have every member as alive for good. */
   readonly serversMs: number;
   readonly allMs: number;
   /** The number of members that a server has reported as failed while they were running. */
