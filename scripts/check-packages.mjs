@@ -1,6 +1,6 @@
-// Shows that Lictor works where only npm and this machine's own Node are. The packed packages are installed into one empty folder, the
-// repository's git URL (its last commit) into another; both run the main job. Each package is imported, and type-checked as a strict
-// project would. Programs that were written for each release still compile and run.
+// Shows that Lictor works where only npm and this machine's own Node are. The packed packages are installed into an empty folder and run
+// the main job. Each package is imported, and type-checked as a strict project would. Programs that were written for each release still
+// compile and run. With LICTOR_DEEP=1 the repository's git URL (its last commit) is installed too, which builds the project a second time.
 import { spawn } from 'node:child_process';
 import {
   cpSync,
@@ -43,8 +43,8 @@ const names = readdirSync(join(ROOT, 'packages')).filter((name) => manifestOf(jo
 pnpm(['--reporter=silent', '-r', ...names.map((name) => `--filter=@lictor/${name}`), 'pack', '--pack-destination', folder]);
 const tarballs = readdirSync(folder).map((name) => join(folder, name));
 
-step('installing the packages, and meanwhile the git URL');
-const cloning = npmInstall('cloned', [`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`]);
+step('installing the packages');
+const cloning = process.env.LICTOR_DEEP === '1' && npmInstall('cloned', [`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`]);
 const packed = await npmInstall('packed', tarballs);
 await runMainJob(packed);
 for (const name of names) checkContents(name);
@@ -57,7 +57,7 @@ await checkTypes('all packages, for a bundler', libraries.map(consumerOf), BUNDL
 for (const release of ['first-release', 'second-release', 'third-release']) await checkProgramsFor(release);
 await checkExpress();
 await checkWebUi();
-await runMainJob(await cloning);
+if (cloning) await runMainJob(await cloning);
 
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed\n`);
 process.exit(counts.failed === 0 ? 0 : 1);
