@@ -10,7 +10,7 @@ import type {
   TokenRights,
   WatchOptions,
 } from '@lictor/api';
-import { atMostAtATime, type BucketRate, canonicalJson, coalesce, type Random, sleep, TokenBucket } from '@lictor/base';
+import { atMostAtATime, type BucketRate, canonicalJson, coalesce, memoised, type Random, sleep, TokenBucket } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh';
 import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
 import type { ReadMethod, ReadReply, Subscription } from '@lictor/protocol/internal';
@@ -43,6 +43,9 @@ const DEFAULT_WAIT_MS = 300_000;
  * are therefore fetched again at this age.
  */
 const REMOTE_MAX_AGE_MS = 1_000;
+
+/** Requests are never changed, and the frequent ones, such as those of an authorisation, are the same object each time. */
+const jsonOf = memoised<object, string>(canonicalJson);
 
 export type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void;
 export type ListenOptions = Omit<WatchOptions, 'signal'>;
@@ -230,8 +233,8 @@ export class Cache implements AgentCache {
     }
   }
 
-  #slot(type: ReadMethod, request: unknown, options: EntryOptions, authorizer?: Authorizer): Slot {
-    const key = permissionsKey(type, authorizer) + entryKey(type, canonicalJson(request), options);
+  #slot(type: ReadMethod, request: object, options: EntryOptions, authorizer?: Authorizer): Slot {
+    const key = permissionsKey(type, authorizer) + entryKey(type, jsonOf(request), options);
     const nowMs = this.#deps.clock.monotonic();
     let slot = this.#slots.get(key);
     if (slot === undefined) {
