@@ -55,6 +55,22 @@ describe('a server that does not lead', () => {
     expect(replica.metrics.get('rpc.read_index')).toBeLessThan(200);
   });
 
+  it('lets the event loop turn between the answers to a thousand reads that have shared an inquiry', async () => {
+    const { server, metrics } = await (await startCluster()).addReplica('replica');
+    let answered = 0;
+    const read = () => server.port.call('KVS.Get', { key: 'first' }).then(() => answered++);
+    // A replica that lags forwards its reads, whose answers arrive in any grouping.
+    const answeredAtFirst = await until(async () => {
+      const forwarded = metrics.get('rpc.forward');
+      answered = 0;
+      const reads = Array.from({ length: 1000 }, read);
+      const count = await Promise.race(reads).then(() => new Promise<number>((resolve) => process.nextTick(() => resolve(answered))));
+      await Promise.all(reads);
+      return metrics.get('rpc.forward') === forwarded && count;
+    });
+    expect(answeredAtFirst).toBeLessThanOrEqual(32);
+  });
+
   it('leaves the reads to a leader with other settings', async () => {
     const { addReplica } = await startCluster();
     const { server } = await addReplica('replica', { defaultIntentionPolicy: 'deny' });

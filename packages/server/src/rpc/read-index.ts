@@ -1,3 +1,4 @@
+import { SliceQueue } from '@lictor/base/system';
 import { type CallOptions, type Clock, LictorError, type Metrics } from '@lictor/protocol';
 import { noLeader } from '../consensus/errors.ts';
 import { hasNewestState } from '../consensus/staleness.ts';
@@ -23,6 +24,8 @@ export interface ReadIndexDeps {
 const METHOD = 'Raft.ReadIndex';
 /** How long reads wait for this server to apply what the leader has applied. */
 const APPLY_MS = 500;
+/** Thousands of reads share an inquiry when proxies reconnect, so they go on in groups, between which the event loop can turn. */
+const READS_PER_GROUP = 32;
 
 /**
  * Lets a follower answer default reads from its own state (Ongaro's thesis, section 6.4). It asks the leader for its applied index, and waits
@@ -32,9 +35,12 @@ export class ReadIndex {
   readonly #config: ReadIndexConfig;
   readonly #deps: ReadIndexDeps;
   readonly #applied: AppliedIndexWaits;
+  readonly #groups: SliceQueue;
   #leaderChanged = new AbortController();
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<void> | undefined;
+  /** The number of reads that wait for the next inquiry. */
+  #waiting = 0;
   /** The term of a leader that does not tell its index, because it runs an earlier release or has other settings. */
   #refusedTerm = -1;
   /** The last index that this server has not applied in time. */
@@ -44,6 +50,7 @@ export class ReadIndex {
     this.#config = config;
     this.#deps = deps;
     this.#applied = new AppliedIndexWaits(deps.store, deps.clock);
+    this.#groups = new SliceQueue(deps.clock);
     deps.consensus.onLeaderChange(() => {
       this.#leaderChanged.abort();
       this.#leaderChanged = new AbortController();
@@ -59,8 +66,10 @@ export class ReadIndex {
 
   /** Resolves when this server has applied all writes that were acknowledged before the call. @throws LictorError `no-leader` */
   wait(): Promise<void> {
+    if (this.#waiting++ % READS_PER_GROUP === 0) this.#next = this.#next?.then(() => this.#groups.turn());
     // An inquiry that is under way may have reached the leader before such a write.
     return (this.#next ??= this.#running.then(async () => {
+      this.#waiting = 0;
       this.#next = undefined;
       const asked = this.#ask({ signal: this.#leaderChanged.signal });
       this.#running = asked.catch(() => undefined);
