@@ -44,7 +44,10 @@ const DEFAULT_WAIT_MS = 300_000;
  */
 const REMOTE_MAX_AGE_MS = 1_000;
 
-/** Requests are never changed, and the frequent ones, such as those of an authorisation, are the same object each time. */
+/**
+ * The frequent requests, such as those of an authorisation, are the same object each time. Watches do not use this, because each of their
+ * thousands of requests would keep its text, and an entry in a weak map.
+ */
 const jsonOf = memoised<object, string>(canonicalJson);
 
 export type OnUpdate<T extends CacheType> = (update: CacheUpdate<T>) => void;
@@ -150,7 +153,7 @@ export class Cache implements AgentCache {
       if (this.#leaves === undefined) onUpdate({ value: undefined, error: connectDisabled() });
       return this.#leaves?.listen(request as LeafRequest, options, onUpdate as OnUpdate<CacheType>) ?? (() => undefined);
     }
-    const slot = this.#slot(type as ReadMethod, request, options);
+    const slot = this.#slot(type as ReadMethod, request, canonicalJson(request), options);
     const watch = slot.listeners.watch(() => {
       const { known, lastError: error } = slot.machine;
       if (known === undefined && error === undefined) return;
@@ -201,7 +204,7 @@ export class Cache implements AgentCache {
       // The token is checked before every answer, because it can expire while the servers are unreachable.
       const authorizer = permissions && (permissions.peek(options.token) ?? (await permissions.resolve(options.token)));
       if (this.#isStopped) throw new LictorError('unavailable', 'agent is shutting down');
-      const slot = this.#slot(method, request, options, authorizer);
+      const slot = this.#slot(method, request, jsonOf(request), options, authorizer);
       const nowMs = clock.monotonic();
       const isStale = !hasWaited && isTooOld(slot.machine, options, nowMs, acl);
       const joinsFetch = !hasWaited && slot.machine.state.kind === 'fetching';
@@ -233,8 +236,8 @@ export class Cache implements AgentCache {
     }
   }
 
-  #slot(type: ReadMethod, request: object, options: EntryOptions, authorizer?: Authorizer): Slot {
-    const key = permissionsKey(type, authorizer) + entryKey(type, jsonOf(request), options);
+  #slot(type: ReadMethod, request: unknown, json: string, options: EntryOptions, authorizer?: Authorizer): Slot {
+    const key = permissionsKey(type, authorizer) + entryKey(type, json, options);
     const nowMs = this.#deps.clock.monotonic();
     let slot = this.#slots.get(key);
     if (slot === undefined) {
