@@ -169,6 +169,16 @@ describe('blocked queries', () => {
     expectNothingLeft();
   });
 
+  it('are answered after a restore that follows a change which is not yet evaluated', async () => {
+    set(['a', '1'], ['a', '2']);
+    let answer: Evaluation | undefined;
+    void block('a', 2).then((evaluation) => (answer = evaluation));
+    set(['a', '3']);
+    store.replace(new Map(), 4);
+    await clock.advance(0);
+    expect(answer).toMatchObject({ value: { text: '' } });
+  });
+
   it('all fail when the server stops', async () => {
     const waiting = block('a', 5);
     queries.close(new LictorError('unavailable', 'server is shutting down'));

@@ -1,6 +1,6 @@
 import type { RowChange, Dependencies, NamesByGroup } from './types.ts';
 
-/** Called after a batch that changed something the wait depends on; not again until the wait is renewed. */
+/** Called after a batch that changed something the wait depends on; until the wait is renewed, only `abandoned` can follow. */
 export type Wake = (reason: 'changed' | 'abandoned') => void;
 
 /** A registered wait. */
@@ -70,7 +70,10 @@ export class Notifier {
     if (this.#pending.size > 0) this.#wakeAll(this.#pending, 'changed');
   }
 
-  /** Wakes every wait after the whole state was replaced: indexes may have gone back, so every query must run again. */
+  /**
+   * Wakes every wait after the whole state was replaced, because indexes may have gone back. That includes a wait that a change has just
+   * woken, whose query would find a lower index and go on waiting.
+   */
   abandonAll(): void {
     this.#wakeAll(new Set(this.#waiters), 'abandoned');
   }
@@ -78,7 +81,8 @@ export class Notifier {
   #wakeAll(waiters: Set<Waiter>, reason: 'changed' | 'abandoned'): void {
     this.#pending = new Set();
     for (const waiter of waiters) {
-      if (!waiter.isArmed) continue;
+      const isDue = reason === 'changed' ? waiter.isArmed : this.#waiters.has(waiter);
+      if (!isDue) continue;
       waiter.isArmed = false;
       waiter.wake(reason);
     }
