@@ -71,7 +71,11 @@ export class GatewayController implements LeaderTask {
         const wake = (): void => {
           if (this.#run === run) void this.#reconcile();
         };
-        run.waiter = store.notifier.wait(reader.dependencies(), () => queueMicrotask(wake));
+        run.waiter = store.notifier.wait(reader.dependencies(), () => {
+          // A restore right after the change would otherwise start a second pass beside this one.
+          this.#cancelWait();
+          queueMicrotask(wake);
+        });
         return;
       }
       await this.#write(writes, () => this.#run === run);
