@@ -74,6 +74,7 @@ it('gives a proxy the same resources and warnings by updating some as by buildin
   const encoder = new ResourceEncoder();
   const translate = (snapshot: ProxySnapshot) => runToEnd(translateSnapshot(snapshot, ENVIRONMENT, encoder, undefined));
   const changes = [withOtherInstances, withOtherIntentions, withOtherLeaf, withOtherRoots, withOtherSetting];
+  let replacedCount = 0;
   const updatedBy = new Set<unknown>();
   for (const [name, first] of SNAPSHOTS) {
     let last = translate(first);
@@ -81,14 +82,15 @@ it('gives a proxy the same resources and warnings by updating some as by buildin
       const change = round === 30 ? withOtherPeers : pick(changes);
       const snapshot = change(round % 2 === 0 ? last.snapshot : withOtherInstances(last.snapshot));
       const updated = runToEnd(updateTranslation(last, snapshot, ENVIRONMENT, encoder));
+      if (updated !== undefined) updatedBy.add(change);
+      if (updated !== undefined && snapshot.Upstreams !== last.snapshot.Upstreams) replacedCount++;
       last = updated ?? translate(snapshot);
-      if (updated === undefined) continue;
       // The copy shares no object with an earlier snapshot, and so no result.
       const expected = translate(structuredClone(snapshot));
-      expect([versionsOf(updated), updated.warnings], `${name}, ${change.name}`).toEqual([versionsOf(expected), expected.warnings]);
-      updatedBy.add(change);
+      expect([versionsOf(last), last.warnings], `${name}, ${change.name}`).toEqual([versionsOf(expected), expected.warnings]);
     }
   }
+  expect(replacedCount).toBeGreaterThan(20);
   expect(updatedBy).toEqual(new Set(changes));
 });
 

@@ -164,7 +164,10 @@ describe('blocked queries', () => {
     set(['a', '2']);
     await new Promise((resolve) => setImmediate(resolve));
     expect(answered).toBe(8);
+    let afterSecondTurn = 0;
+    clock.setTimer(0, () => (afterSecondTurn = answered));
     await clock.advance(0);
+    expect(afterSecondTurn).toBe(8 + 512);
     expect(answered).toBe(2000);
     expectNothingLeft();
   });
