@@ -111,10 +111,17 @@ describe('a server that does not lead', () => {
       return reply?.updates !== undefined && reply;
     });
     const chains: unknown[] = [];
-    first.updates?.follow({ onUpdate: ({ value }) => chains.push(value), onEnd: () => undefined });
-    for (const [at, Config] of [{ protocol: 'http' }, { protocol: 'http', local_connect_timeout_ms: 1 }].entries()) {
-      await (await cluster.leader()).server.port.call('ConfigEntry.Apply', { entry: { Kind: 'proxy-defaults', Name: 'global', Config } });
-      await expect.poll(() => chains).toHaveLength(at + 1);
+    // A new cluster's own writes can cause further updates, so each chain is taken at the index of its write.
+    const seen = { chain: first.value as unknown, index: first.meta.index };
+    first.updates?.follow({
+      onUpdate: ({ value, meta }) => Object.assign(seen, { chain: value, index: meta.index }),
+      onEnd: () => undefined,
+    });
+    for (const Config of [{ protocol: 'http' }, { protocol: 'http', local_connect_timeout_ms: 1 }]) {
+      const entry = { Kind: 'proxy-defaults', Name: 'global', Config };
+      const { index } = await (await cluster.leader()).server.port.call('ConfigEntry.Apply', { entry });
+      await expect.poll(() => seen.index).toBeGreaterThanOrEqual(index);
+      chains.push(seen.chain);
     }
     expect(chains[0]).toMatchObject({ Protocol: 'http' });
     expect(chains[1]).toBe(chains[0]);
