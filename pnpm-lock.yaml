@@ -762,6 +762,81 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
 
+  test:
+    devDependencies:
+      '@lictor/agent':
+        specifier: workspace:*
+        version: link:../packages/agent
+      '@lictor/api':
+        specifier: workspace:*
+        version: link:../packages/api
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../packages/base
+      '@lictor/bench':
+        specifier: workspace:*
+        version: link:../packages/bench
+      '@lictor/cli':
+        specifier: workspace:*
+        version: link:../packages/cli
+      '@lictor/client-agent':
+        specifier: workspace:*
+        version: link:../packages/client-agent
+      '@lictor/cloud':
+        specifier: workspace:*
+        version: link:../packages/cloud
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../packages/config
+      '@lictor/conformance':
+        specifier: workspace:*
+        version: link:../packages/conformance
+      '@lictor/dataplane':
+        specifier: workspace:*
+        version: link:../packages/dataplane
+      '@lictor/gossip':
+        specifier: workspace:*
+        version: link:../packages/gossip
+      '@lictor/kubernetes':
+        specifier: workspace:*
+        version: link:../packages/kubernetes
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../packages/mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../packages/pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../packages/protocol
+      '@lictor/proxy':
+        specifier: workspace:*
+        version: link:../packages/proxy
+      '@lictor/raft':
+        specifier: workspace:*
+        version: link:../packages/raft
+      '@lictor/sdk':
+        specifier: workspace:*
+        version: link:../packages/sdk
+      '@lictor/server':
+        specifier: workspace:*
+        version: link:../packages/server
+      '@lictor/sim':
+        specifier: workspace:*
+        version: link:../packages/sim
+      '@lictor/test-kit':
+        specifier: workspace:*
+        version: link:../packages/test-kit
+      '@lictor/testing':
+        specifier: workspace:*
+        version: link:../packages/testing
+      '@lictor/traffic':
+        specifier: workspace:*
+        version: link:../packages/traffic
+      '@lictor/xds':
+        specifier: workspace:*
+        version: link:../packages/xds
+
 packages:
 
   '@aws-sdk/checksums@3.1003.0':

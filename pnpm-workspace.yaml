@@ -1,5 +1,6 @@
 packages:
   - packages/*
+  - test
 pmOnFail: ignore
 nodeVersion: 26.10.0
 engineStrict: false

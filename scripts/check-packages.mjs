@@ -194,10 +194,10 @@ function consumerOf(name) {
   return join(packed, `${name}.ts`);
 }
 
-/** The modules that a package exports. A pattern stands for other files. */
+/** The modules that a package exports. A pattern stands for other files, and an entry without `default` is not published. */
 function entriesOf(source) {
   return Object.entries(manifestOf(source).exports)
-    .filter(([path]) => !path.includes('*'))
+    .filter(([path, conditions]) => !path.includes('*') && 'default' in conditions)
     .map(([path, conditions]) => ({ path, ...conditions }));
 }
 

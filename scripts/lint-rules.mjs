@@ -1,4 +1,8 @@
-// Lictor's own rules for oxlint. Each bans the copy of a helper that exists once, in `@lictor/base`, and names that helper.
+// Lictor's own rules for oxlint. Each bans a second way to something that exists once, and names the first.
+
+/** The packages whose `/internal` has all names that the repository uses, the public ones too. */
+const WITH_INTERNAL = 'agent|api|client-agent|config|dataplane|mesh|pki|protocol|proxy|raft|server|traffic|xds';
+const FOR_USERS = new RegExp(`'@lictor/(?:${WITH_INTERNAL}|protocol/(?:schema|service-name|system|telemetry|testing))'`);
 
 /** A rule that reports the nodes whose source text matches the pattern for their type. Line breaks and indentation count as one blank. */
 function ban(message, patterns) {
@@ -16,9 +20,20 @@ function ban(message, patterns) {
   };
 }
 
+function banImports(message, pattern) {
+  const from = new RegExp(`^(?:(?:import|export) [^=(]* from |import\\()${pattern.source}`);
+  return ban(message, { ImportDeclaration: from, ImportExpression: from, ExportNamedDeclaration: from, ExportAllDeclaration: from });
+}
+
 export default {
   meta: { name: 'lictor' },
   rules: {
+    'one-import-path': banImports("This entry point is for users. Import from the package's `/internal`, or from @lictor/base.", FOR_USERS),
+    'no-foreign-source': banImports(
+      "Import from the package's entry points. `/internal/testing` has what only tests need.",
+      /'(?:\.\.\/)+(?:packages\/)?[\w-]+\/src\//,
+    ),
+    'no-deprecated-import': banImports('Only the entry point of a package imports its deprecated names.', /'[^']*\/deprecated[^']*'/),
     'one-message-of': ban('Use `messageOf` or `toError` of @lictor/base.', {
       ConditionalExpression: /^(\w+) instanceof Error \? \1(?:\.message : String\(\1\)| : new Error\(String\(\1\)\))$/,
       MemberExpression: /^\(\w+ as Error\)\.message$/,

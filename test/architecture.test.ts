@@ -227,27 +227,6 @@ describe('cloud', () => {
   });
 });
 
-describe('released internals', () => {
-  it('are used by no package, which takes them from `/internal`', () => {
-    const deprecated = new Map(
-      production
-        .filter(({ path, packageName }) => path === `packages/${packageName}/src/deprecated.ts`)
-        .map(({ packageName, text }) => [packageName, [...text.matchAll(/(\w+),$/gm)].map(([, name]) => name)]),
-    );
-    expect(deprecated.get('mesh')).toContain('RemoteTokens');
-    const wrong = production
-      .filter(({ path }) => !path.endsWith('/deprecated.ts'))
-      .flatMap(({ path, text }) =>
-        [...text.matchAll(/import (?:type )?\{([^}]*)\} from '@lictor\/([\w-]+)'/g)].flatMap(([, names = '', from = '']) =>
-          [...names.matchAll(/(?<! as )\b\w+/g)]
-            .filter(([name]) => deprecated.get(from)?.includes(name))
-            .map(([name]) => `${path}: ${name} of ${from}`),
-        ),
-      );
-    expect(wrong).toEqual([]);
-  });
-});
-
 describe('folders', () => {
   it.each(Object.entries(LAYERS))('of %s import only the layers that they may', (packageName, layers) => {
     const wrong = folderArrows(packageName).filter(({ from, to }) => isFolder(from) && !layers[from]?.includes(to));
@@ -269,7 +248,12 @@ describe('folders', () => {
 
 describe('files', () => {
   it('form no import cycle, type-only imports included', () => {
-    expect(findCycles(new Map(production.map((file) => [file.path, edgesOf(file)])))).toEqual([]);
+    expect(findCycles(new Map(files.map((file) => [file.path, edgesOf(file)])))).toEqual([]);
+  });
+
+  it('use the private parts of Node in one folder only', () => {
+    const users = production.filter(({ text }) => /\b(?:_handle|_parent|kBuffer|asyncReset|getOwnPropertySymbols)\b/.test(text));
+    expect([...new Set(users.map(({ path }) => dirname(path)))]).toEqual(['packages/base/src/system/node-internals']);
   });
 
   it('keep time, randomness and I/O out of the cores', () => {

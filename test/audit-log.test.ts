@@ -3,10 +3,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '@lictor/base/system';
+import { startLiveAgent } from '@lictor/cli/internal/testing';
+import { until } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startLiveAgent } from '../packages/cli/src/testing/live-agent.ts';
-import { freePort } from '../packages/protocol/src/testing.ts';
-import { until } from '../packages/test-kit/src/index.ts';
 
 interface Payload {
   readonly id: string;

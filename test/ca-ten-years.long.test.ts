@@ -1,18 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
+import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { Cache, LeafManager } from '@lictor/client-agent/internal/testing';
+import { createTestConfig } from '@lictor/config/internal/testing';
+import { allowAll } from '@lictor/mesh/internal';
+import { splitPemBundle, TrustBundle, verifyPeer } from '@lictor/pki/internal';
+import { type CaRoots, type IssuedCert, NO_TOKEN } from '@lictor/protocol/internal';
+import {
+  caRequest,
+  caRootsIndex,
+  createCaHarness,
+  IntermediateProvider,
+  IntermediateStore,
+  readCaConfig,
+  readPublicRoots,
+} from '@lictor/server/internal/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Cache } from '../packages/client-agent/src/cache/index.ts';
-import { LeafManager } from '../packages/client-agent/src/leaf/manager.ts';
-import { FakeServerRpc, readReply } from '../packages/api/src/testing/index.ts';
-import { createTestConfig } from '../packages/config/src/testing/index.ts';
-import { allowAll } from '../packages/mesh/src/internal.ts';
-import { splitPemBundle, TrustBundle, verifyPeer } from '../packages/pki/src/index.ts';
-import { type CaRoots, type IssuedCert, NO_TOKEN, silentLogger, silentMetrics } from '../packages/protocol/src/index.ts';
-import { FakeClock, seededRandom } from '../packages/base/src/testing/index.ts';
-import { readCaConfig } from '../packages/server/src/connect-ca/roots.ts';
-import { caRequest, createCaHarness } from '../packages/server/src/connect-ca/testing/harness.ts';
-import { IntermediateProvider, IntermediateStore } from '../packages/server/src/connect-ca/testing/intermediate-provider.ts';
-import { caRootsIndex } from '../packages/server/src/fsm/commands/connect-ca.ts';
-import { readPublicRoots } from '../packages/server/src/rpc/endpoints/connect-ca.ts';
 
 // The real CA and the real caches of three agents live through ten years. Most of each step passes as on a machine that sleeps, by a jump of
 // the wall clock, because the agents' timers alone would fire 60 million times.

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { ChunkLoader } from '@lictor/cli/internal/testing';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ChunkLoader } from '../packages/cli/src/loader/chunk-loader.ts';
 import { chunksAsScripts } from '../scripts/lib/chunks-as-scripts.mjs';
 
 const root = mkdtempSync(join(tmpdir(), 'lictor-chunks-'));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { TEST_SEED, volume } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TEST_SEED, volume } from '../packages/test-kit/src/index.ts';
 import { TestAgent } from './support/agent.ts';
 
 /**

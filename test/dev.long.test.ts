@@ -4,8 +4,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { ObservedTraffic } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ObservedTraffic } from '../packages/protocol/src/index.ts';
 import { freePorts, isRunning, LICTOR, ROOT, run, TestProcess } from './support/process.ts';
 
 const WAIT = { timeout: 120_000, interval: 100 };

@@ -1,8 +1,8 @@
+import { type Fields, SAMPLE_ENTRIES, typeOfKind } from '@lictor/mesh/internal/testing';
+import type { ProxySnapshot, schema } from '@lictor/protocol/internal';
+import { startCluster } from '@lictor/testing/cluster';
+import { buildResources } from '@lictor/xds/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Fields, SAMPLE_ENTRIES, typeOfKind } from '../packages/mesh/src/config-entry/testing/samples.ts';
-import type { ProxySnapshot, schema } from '../packages/protocol/src/index.ts';
-import { startCluster } from '../packages/testing/src/cluster/index.ts';
-import { buildResources } from '../packages/xds/src/index.ts';
 
 /** The blocks to which Consul gives a meaning when they are empty, by the end of their path. docs/reference/http.md lists them. */
 const EXCEPTIONS = [

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { createClient } from '@lictor/sdk';
+import { join as joinMesh } from '@lictor/sdk/connect';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { join as joinMesh } from '../packages/sdk/src/connect/index.ts';
-import { createClient } from '../packages/sdk/src/index.ts';
 import { TestAgent } from './support/agent.ts';
 import { ConsulAgent, findConsul } from './support/consul.ts';
-import { until, type Finished, freePorts, LICTOR, missingPrograms, run, TestProcess } from './support/process.ts';
+import { type Finished, freePorts, LICTOR, missingPrograms, run, TestProcess, until } from './support/process.ts';
 
 /** Commands of Consul 1.8.7 with Lictor's agent, and commands of Lictor with an agent of Consul 1.8.7. */
 const consul = findConsul() ?? '';

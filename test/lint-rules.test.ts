@@ -6,7 +6,21 @@ RuleTester.describe = describe;
 RuleTester.it = it;
 
 /** For each rule, copies that the sources once had, and code that only looks like them. */
-const EXAMPLES = {
+const EXAMPLES: Record<string, { copies: string[]; others: string[]; advice?: RegExp }> = {
+  'one-import-path': {
+    copies: ["import type { Clock } from '@lictor/protocol';", "export * from '@lictor/protocol/system';", "import('@lictor/mesh');"],
+    others: ["import { Secret } from '@lictor/protocol/internal';", `export const text = "from '@lictor/mesh'";`],
+  },
+  'no-foreign-source': {
+    copies: ["import { a } from '../../packages/api/src/a.ts';", "import { a } from '../../api/src/a.ts';"],
+    others: ["import { a } from '../src/a.ts';"],
+    advice: /entry points/,
+  },
+  'no-deprecated-import': {
+    copies: ["import { a } from '../deprecated.ts';"],
+    others: ["import { a } from './a.ts';"],
+    advice: /entry point/,
+  },
   'one-message-of': {
     copies: ['e instanceof Error ? e.message : String(e)', 'e instanceof Error\n  ? e\n  : new Error(String(e))', '(e as Error).message'],
     others: ['e instanceof Error ? e.stack : String(e)'],
@@ -33,6 +47,6 @@ const EXAMPLES = {
 
 const tester = new RuleTester({ languageOptions: { sourceType: 'module', parserOptions: { lang: 'ts' } } });
 for (const [name, rule] of Object.entries(plugin.rules)) {
-  const { copies, others } = EXAMPLES[name as keyof typeof EXAMPLES];
-  tester.run(name, rule, { valid: others, invalid: copies.map((code) => ({ code, errors: [{ message: /@lictor\/base/ }] })) });
+  const { copies, others, advice = /@lictor\/base/ } = EXAMPLES[name]!;
+  tester.run(name, rule, { valid: others, invalid: copies.map((code) => ({ code, errors: [{ message: advice }] })) });
 }

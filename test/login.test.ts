@@ -1,13 +1,10 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemClock } from '@lictor/base/system';
+import { type LiveAgent, run, type RunOptions, type RunResult, startLiveAgent } from '@lictor/cli/internal/testing';
+import { AWS_KEY, JwtSigner, OpenIdProvider, startAws, startKubernetes } from '@lictor/server/internal/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type LiveAgent, startLiveAgent } from '../packages/cli/src/testing/live-agent.ts';
-import { run, type RunOptions, type RunResult } from '../packages/cli/src/testing/run.ts';
-import { systemClock } from '../packages/base/src/system/index.ts';
-import { AWS_KEY, startAws } from '../packages/server/src/auth-methods/testing/aws.ts';
-import { startKubernetes } from '../packages/server/src/auth-methods/testing/kubernetes.ts';
-import { JwtSigner, OpenIdProvider } from '../packages/server/src/auth-methods/testing/openid.ts';
 
 const ROOT = '7d3a1c52-0b6e-4f0a-9c1d-2e5f8a7b6c4d';
 let agent: LiveAgent;

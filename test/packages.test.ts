@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
+import { LICTOR_VERSION } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { LICTOR_VERSION } from '../packages/protocol/src/index.ts';
 
 // Installations for other systems cannot run here, so the lockfile and the packages are checked for their native parts.
 // scripts/check-packages.mjs installs and runs the packages on this system.
@@ -110,9 +110,11 @@ describe('the manifest of', () => {
     expect(manifest.license).toBe(root.license);
     // The command finds the pinned Node itself. Packages run on the Node of the program that imports them.
     expect(manifest.engines.node).toBe(manifest === cli ? '>=20' : '>=24.17');
-    // A pattern stands for files that are no modules.
-    for (const [, conditions] of Object.entries(manifest.exports ?? {}).filter(([entry]) => !entry.includes('*')))
-      expect(Object.keys(conditions)).toEqual(['lictor-source', 'types', 'default']);
+    // A pattern stands for files that are no modules, and only the repository's tests import `/internal/testing`.
+    for (const [entry, conditions] of Object.entries(manifest.exports ?? {}).filter(([each]) => !each.includes('*'))) {
+      const isPublished = entry !== './internal/testing' || 'default' in conditions;
+      expect(Object.keys(conditions)).toEqual(isPublished ? ['lictor-source', 'types', 'default'] : ['lictor-source']);
+    }
   });
 });
 

@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PLANTED_BUGS as GOSSIP_BUGS, PLANTED_SERF_BUGS } from '@lictor/gossip/internal/testing';
+import { PLANTED_BUGS as RAFT_BUGS, PLANTED_DRIVER_BUGS } from '@lictor/raft/internal/testing';
+import { PLANTED_BUGS as SERVER_BUGS } from '@lictor/sim';
 import { describe, expect, it } from 'vitest';
-import { PLANTED_BUGS as GOSSIP_BUGS, PLANTED_SERF_BUGS } from '../packages/gossip/src/testing/planted-bugs.ts';
-import { PLANTED_DRIVER_BUGS } from '../packages/raft/src/driver/testing/planted-bugs.ts';
-import { PLANTED_BUGS as RAFT_BUGS } from '../packages/raft/src/testing/planted-bugs.ts';
-import { PLANTED_BUGS as SERVER_BUGS } from '../packages/sim/src/planted/planted-bugs.ts';
 import { ALL_BUGS as KEPT_ANSWER_BUGS } from './kept-answers/planted-bugs.ts';
 
 const PACKAGES = join(import.meta.dirname, '../packages');

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
+import { startCluster } from '@lictor/testing/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startEmbeddedAgent } from '../packages/agent/src/index.ts';
-import { startCluster } from '../packages/testing/src/cluster/index.ts';
 import { freePorts } from './support/process.ts';
 
 const hasIpv6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === '::1'));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { TestCollector } from '@lictor/proxy/internal/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { TestCollector } from '../packages/proxy/src/testing/telemetry.ts';
 import { TestAgent } from './support/agent.ts';
 import { freePorts, isRunning, LICTOR, until } from './support/process.ts';
 

@@ -1,10 +1,10 @@
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { run } from '@lictor/cli/internal/testing';
+import { until } from '@lictor/test-kit';
+import { type ClusterOptions, startCluster, type TestAgent } from '@lictor/testing/cluster';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { run } from '../packages/cli/src/testing/run.ts';
-import { until } from '../packages/test-kit/src/index.ts';
-import { type ClusterOptions, startCluster, type TestAgent } from '../packages/testing/src/cluster/index.ts';
 import { missingPrograms } from './support/process.ts';
 import { S3_KEYS, startSeaweedFs, WEED } from './support/seaweedfs.ts';
 

@@ -1,6 +1,6 @@
+import { startServer, until } from '@lictor/test-kit';
+import { type LocalCluster, startCluster } from '@lictor/testing/cluster';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startServer, until } from '../packages/test-kit/src/index.ts';
-import { type LocalCluster, startCluster } from '../packages/testing/src/cluster/index.ts';
 import { LICTOR, missingPrograms, run, TerminalProcess } from './support/process.ts';
 
 const ALLOWED = /web +api +http +\S+ +([\d.]+)% +\S+s +\S+s +-/;

@@ -1,10 +1,9 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type LiveAgent, run, startLiveAgent } from '@lictor/cli/internal/testing';
+import { until } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { until } from '../../packages/test-kit/src/index.ts';
 
 const ROOT = '7d3a1c52-0b6e-4f0a-9c1d-2e5f8a7b6c4d';
 const RULES = {

@@ -1,5 +1,5 @@
+import { sampleOf } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sampleOf } from '../../packages/test-kit/src/index.ts';
 import { environmentWith, MATRIX_BUGS } from '../kept-answers/planted-bugs.ts';
 import { ROOT_TOKEN, Users } from '../kept-answers/trials.ts';
 import { storeTrials } from './matrix/data.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { readProcessStats } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readProcessStats } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { missingPrograms, run } from '../support/process.ts';
 import { underLoad } from './support/recorded-load.ts';

@@ -1,10 +1,10 @@
 import { globSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { seededRandom } from '@lictor/base';
+import { checkHistory, explainFailure } from '@lictor/conformance';
+import { splitPemBundle, TrustBundle, verifyPeer } from '@lictor/pki/internal';
+import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkHistory, explainFailure } from '../../packages/conformance/src/linearizability/index.ts';
-import { splitPemBundle, TrustBundle, verifyPeer } from '../../packages/pki/src/index.ts';
-import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
-import { seededRandom } from '../../packages/base/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { HistoryLoad } from '../cluster/support/load.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';

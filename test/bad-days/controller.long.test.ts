@@ -1,5 +1,5 @@
+import { RESOURCE_KINDS } from '@lictor/kubernetes/internal/testing';
 import { expect, it } from 'vitest';
-import { RESOURCE_KINDS } from '../../packages/kubernetes/src/resources/kinds.ts';
 import { startRelease } from '../kubernetes/support/release.ts';
 import { hasKubernetes } from '../support/control-plane.ts';
 import { run } from '../support/process.ts';

@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { IS_DEEP } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { IS_DEEP } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { volume } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { answerOf, findings, gauge, PROMETHEUS } from './support/observe.ts';

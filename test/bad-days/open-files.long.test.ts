@@ -1,8 +1,8 @@
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { json, text } from 'node:stream/consumers';
+import { seededRandom } from '@lictor/base';
+import { checkHistory, explainFailure } from '@lictor/conformance';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkHistory, explainFailure } from '../../packages/conformance/src/linearizability/index.ts';
-import { seededRandom } from '../../packages/base/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { HistoryLoad } from '../cluster/support/load.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
+import { type EmbeddedAgent, startEmbeddedAgent } from '@lictor/agent/internal';
+import { SteadyClock } from '@lictor/base/testing';
+import { parseCertificate } from '@lictor/pki/internal';
+import { TEST_CLUSTER_ID } from '@lictor/pki/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type EmbeddedAgent, startEmbeddedAgent } from '../../packages/agent/src/index.ts';
-import { SteadyClock } from '../../packages/base/src/testing/index.ts';
-import { parseCertificate } from '../../packages/pki/src/index.ts';
-import { TEST_CLUSTER_ID } from '../../packages/pki/src/testing/index.ts';
 import { ConsulAgent, findConsul } from '../support/consul.ts';
 import { freePorts, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';

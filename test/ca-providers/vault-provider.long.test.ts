@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createCsr, generatePrivateKey, parseCertificate, parseCsr, type SpiffeId } from '@lictor/pki/internal';
+import { caProviderContract } from '@lictor/pki/testing';
+import { type Responder, startServer, type TestServer } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createCsr, generatePrivateKey, parseCertificate, parseCsr, type SpiffeId } from '../../packages/pki/src/index.ts';
-import { caProviderContract } from '../../packages/pki/src/testing/index.ts';
-import { type Responder, startServer, type TestServer } from '../../packages/test-kit/src/index.ts';
 import { until } from '../support/process.ts';
 import { PAGE } from './support/page.ts';
 import { createVaultProvider, startProvider, WEB } from './support/provider.ts';

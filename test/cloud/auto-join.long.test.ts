@@ -1,9 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ec2Page, serve, signerOf, stubAwsEnvironment } from '@lictor/cloud/internal/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { signerOf, stubAwsEnvironment } from '../../packages/cloud/src/testing/aws.ts';
-import { ec2Page } from '../../packages/cloud/src/testing/ec2.ts';
-import { serve } from '../../packages/cloud/src/testing/server.ts';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts } from '../support/process.ts';
 

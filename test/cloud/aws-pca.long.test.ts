@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { PrivateCaService, stubAwsEnvironment } from '@lictor/cloud/internal/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { stubAwsEnvironment } from '../../packages/cloud/src/testing/aws.ts';
-import { PrivateCaService } from '../../packages/cloud/src/testing/private-ca.ts';
 import { TestAgent } from '../support/agent.ts';
 import { missingPrograms } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';

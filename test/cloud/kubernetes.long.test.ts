@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { systemClock } from '@lictor/base/system';
+import { discover } from '@lictor/cloud';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../packages/base/src/system/index.ts';
-import { discover } from '../../packages/cloud/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { ControlPlane, hasKubernetes } from '../support/control-plane.ts';
 

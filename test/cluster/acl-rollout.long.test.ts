@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startServer } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startServer } from '../../packages/test-kit/src/index.ts';
 import { freePorts, ROOT, type TestProcess, until } from '../support/process.ts';
 import { AclOperator } from './support/acl.ts';
 import { TestCluster } from './support/cluster.ts';

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseCertificate } from '@lictor/pki/internal';
+import { JwtSigner } from '@lictor/server/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseCertificate } from '../../packages/pki/src/index.ts';
-import { JwtSigner } from '../../packages/server/src/auth-methods/testing/openid.ts';
 import { LICTOR, run, until } from '../support/process.ts';
+import { TestCluster } from './support/cluster.ts';
 import { createLoopback } from './support/loopback.ts';
 import { ClusterServer } from './support/server.ts';
-import { TestCluster } from './support/cluster.ts';
 
 // Two servers with TLS, ACLs and encrypted gossip, and clients that have only the CA's certificate and a JWT.
 

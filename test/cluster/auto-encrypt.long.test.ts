@@ -1,12 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
-import { buildRoot, generatePrivateKey, parseCertificate } from '../../packages/pki/src/index.ts';
-import { LictorError, Secret, silentLogger, silentMetrics } from '../../packages/protocol/src/index.ts';
-import { systemClock } from '../../packages/base/src/system/index.ts';
-import { createAgentCalls } from '../../packages/server/src/agent-rpc.ts';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { buildRoot, generatePrivateKey, parseCertificate } from '@lictor/pki/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
+import { createAgentCalls } from '@lictor/server/agent-rpc';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until, LICTOR, run } from '../support/process.ts';
+import { LICTOR, run, until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';
 import type { ClusterServer } from './support/server.ts';
 

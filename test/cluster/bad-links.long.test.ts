@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { type AgentTls, createAgentTlsIssuer } from '@lictor/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { systemClock, systemRandom } from '../../packages/base/src/system/index.ts';
-import { type AgentTls, createAgentTlsIssuer } from '../../packages/testing/src/credentials/agent-tls.ts';
 import { until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';
 import { readKey, writeKey } from './support/operator.ts';

@@ -1,8 +1,7 @@
-import { randomInteger } from '../../packages/protocol/src/index.ts';
-import { seededRandom } from '../../packages/base/src/testing/index.ts';
+import { randomInteger, seededRandom } from '@lictor/base';
+import { checkFencing, checkHistory, explainFailure } from '@lictor/conformance';
+import { TEST_SEED, volume } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TEST_SEED, volume } from '../../packages/test-kit/src/index.ts';
-import { checkFencing, checkHistory, explainFailure } from '../../packages/conformance/src/linearizability/index.ts';
 import { until } from '../support/process.ts';
 import { chooseNetwork } from './support/choose-network.ts';
 import { TestCluster } from './support/cluster.ts';

@@ -1,7 +1,7 @@
+import { seededRandom } from '@lictor/base';
+import { checkHistory } from '@lictor/conformance';
+import { sampleOf } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sampleOf } from '../../packages/test-kit/src/index.ts';
-import { seededRandom } from '../../packages/base/src/testing/index.ts';
-import { checkHistory } from '../../packages/conformance/src/linearizability/index.ts';
 import { environmentWith, HISTORY_BUGS } from '../kept-answers/planted-bugs.ts';
 import { until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';

@@ -1,6 +1,6 @@
+import type { LictorClient } from '@lictor/sdk';
+import { LictorCluster, type StartedLictorCluster, type StartedLictorContainer } from '@lictor/testing/containers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { LictorClient } from '../../packages/sdk/src/index.ts';
-import { LictorCluster, type StartedLictorCluster, type StartedLictorContainer } from '../../packages/testing/src/containers/index.ts';
 import { until } from '../support/process.ts';
 import { prepareImage } from './support/engine.ts';
 

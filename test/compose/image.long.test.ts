@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { createDockerProbe, NEVER, probeContext } from '@lictor/client-agent/internal/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { createDockerProbe } from '../../packages/client-agent/src/checks/probes/docker.ts';
-import { NEVER, probeContext } from '../../packages/client-agent/src/checks/testing/definitions.ts';
 import { until } from '../support/process.ts';
 import { must, prepareImage } from './support/engine.ts';
 

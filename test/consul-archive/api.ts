@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { isObject } from '../../packages/base/src/index.ts';
-import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
+import { isObject } from '@lictor/base';
+import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { TestAgent } from '../support/agent.ts';
 
 /** The management token of a Lictor agent before the restore. */

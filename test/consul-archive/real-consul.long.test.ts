@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
 import type { TestAgent } from '../support/agent.ts';
 import { ConsulAgent, findConsul } from '../support/consul.ts';
 import { run, until } from '../support/process.ts';

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run, type RunResult } from '@lictor/cli/internal/testing';
+import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run, type RunResult } from '../../packages/cli/src/testing/run.ts';
-import type { CaRoots, IssuedCert } from '../../packages/protocol/src/index.ts';
 import type { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
 import { type Answer, Api, comparable, isTrusted, OWN_NODE, OWN_TOKEN, startLictor } from './api.ts';

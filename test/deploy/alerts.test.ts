@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startCluster, type TestAgent } from '@lictor/testing/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { startCluster, type TestAgent } from '../../packages/testing/src/cluster/index.ts';
 import { missingPrograms, ROOT } from '../support/process.ts';
 
 /** The values of each series in promtool's notation, one for each minute: `0x9` is ten zeros, and `0+5x9` rises by five. */

@@ -1,14 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Io } from '@lictor/cli';
+import { createAgentFlags, dataplaneFlags, parseFlags, readSettings } from '@lictor/cli/internal/testing';
+import { loadConfig } from '@lictor/config/internal';
+import { testEnvironment } from '@lictor/config/internal/testing';
 import { afterAll, assert, describe, expect, it } from 'vitest';
-import { createAgentFlags } from '../../packages/cli/src/commands/agent/flags.ts';
-import { dataplaneFlags } from '../../packages/cli/src/commands/dataplane/flags.ts';
-import { readSettings } from '../../packages/cli/src/commands/dataplane/settings.ts';
-import { parseFlags } from '../../packages/cli/src/framework/flags.ts';
-import type { Io } from '../../packages/cli/src/framework/io.ts';
-import { loadConfig } from '../../packages/config/src/load.ts';
-import { testEnvironment } from '../../packages/config/src/testing/environment.ts';
 import { ROOT, run } from '../support/process.ts';
 
 // The command lines and settings in this file are those with which the chart of consul-k8s 1.8.3 and its injector start containers.

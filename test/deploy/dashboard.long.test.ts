@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startServer, until } from '@lictor/test-kit';
+import { type LocalCluster, startCluster, type TestAgent } from '@lictor/testing/cluster';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startServer, until } from '../../packages/test-kit/src/index.ts';
-import { type LocalCluster, startCluster, type TestAgent } from '../../packages/testing/src/cluster/index.ts';
 import { freePorts, ROOT } from '../support/process.ts';
 import { faultsOf, parseExposition, type Series } from './promql.ts';
 

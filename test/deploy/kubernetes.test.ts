@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { loadTexts } from '@lictor/config/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { loadTexts } from '../../packages/config/src/testing/environment.ts';
 import { ROOT } from '../support/process.ts';
 
 type Labels = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ControllerMetrics } from '@lictor/kubernetes/internal/testing';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { ControllerMetrics } from '../../packages/kubernetes/src/api/metrics.ts';
 import { ROOT } from '../support/process.ts';
 
 const text = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run as runCli } from '@lictor/cli/internal/testing';
 import { describe, expect, it } from 'vitest';
-import { run as runCli } from '../../packages/cli/src/testing/run.ts';
 import { ROOT } from '../support/process.ts';
 
 const FOLDER = join(ROOT, 'deploy/systemd');

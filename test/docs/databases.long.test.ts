@@ -1,12 +1,12 @@
 // Real clients reach real databases, each behind a built-in sidecar, in the way that docs/node.md shows.
+import { silentLogger } from '@lictor/base';
+import { join, type Mesh } from '@lictor/sdk/connect';
+import { createConnector } from '@lictor/sdk/connect/ioredis';
+import { type LocalCluster, startCluster } from '@lictor/testing/cluster';
 import { Redis } from 'ioredis';
 import { createPool, type RowDataPacket } from 'mysql2/promise';
 import { Client, Pool } from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { silentLogger } from '../../packages/protocol/src/index.ts';
-import { join, type Mesh } from '../../packages/sdk/src/connect/index.ts';
-import { createConnector } from '../../packages/sdk/src/connect/ioredis.ts';
-import { type LocalCluster, startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { ACCOUNT, missingDatabases, startMariaDb, startPostgres, startRedis } from '../support/databases.ts';
 import { EXAMPLES, runProgram } from './support/node-guide.ts';
 

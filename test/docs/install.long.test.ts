@@ -1,9 +1,9 @@
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { startLiveAgent } from '@lictor/cli/internal/testing';
+import { IS_DEEP } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
-import { startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
-import { IS_DEEP } from '../../packages/test-kit/src/index.ts';
 import { blocksOf } from '../support/paste.ts';
 import { ROOT, run } from '../support/process.ts';
 

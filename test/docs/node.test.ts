@@ -1,5 +1,5 @@
+import { type LiveAgent, startLiveAgent } from '@lictor/cli/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 import { EXAMPLES, runProgram } from './support/node-guide.ts';
 
 let agent: LiveAgent;

@@ -1,10 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { commandTable } from '@lictor/cli';
+import { findCommand, type LiveAgent, run as runCli, startLiveAgent } from '@lictor/cli/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { commandTable } from '../../packages/cli/src/commands/table.ts';
-import { findCommand } from '../../packages/cli/src/framework/table.ts';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
-import { run as runCli } from '../../packages/cli/src/testing/run.ts';
 import { ROOT, run } from '../support/process.ts';
 
 /** An example in a package's README. Every one runs and prints what the README says. */

@@ -1,11 +1,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from '@lictor/cli/internal/testing';
+import { loadTexts } from '@lictor/config/internal/testing';
+import { DEFAULTS } from '@lictor/proxy/internal';
+import { FRAME, MAX_CONTROL_BYTES, MAX_DATA_BYTES, OPERATORS, TUNNEL_PROTOCOL } from '@lictor/proxy/internal/testing';
 import { describe, expect, it } from 'vitest';
-import { loadTexts } from '../../packages/config/src/testing/environment.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { DEFAULTS } from '../../packages/proxy/src/config/types.ts';
-import { OPERATORS } from '../../packages/proxy/src/observe/access-operators.ts';
-import { FRAME, MAX_CONTROL_BYTES, MAX_DATA_BYTES, TUNNEL_PROTOCOL } from '../../packages/proxy/src/tunnel/frame.ts';
 import { ROOT } from '../support/process.ts';
 import { metricEntries } from '../surface/metrics.ts';
 

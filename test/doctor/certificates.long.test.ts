@@ -1,15 +1,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
+import { systemRandom } from '@lictor/base/system';
+import { freePorts } from '@lictor/base/testing';
+import { MemoryCaStore } from '@lictor/pki/testing';
+import { IntermediateProvider, IntermediateStore } from '@lictor/server/internal/testing';
+import { createAgentTlsIssuer } from '@lictor/testing';
+import { agentConfig, QUICK_TIMING } from '@lictor/testing/internal/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startEmbeddedAgent } from '../../packages/agent/src/index.ts';
-import { systemRandom } from '../../packages/base/src/system/index.ts';
-import { freePorts } from '../../packages/base/src/testing/index.ts';
-import { MemoryCaStore } from '../../packages/pki/src/testing/memory-store.ts';
-import { IntermediateProvider, IntermediateStore } from '../../packages/server/src/connect-ca/testing/intermediate-provider.ts';
-import { agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
-import { QUICK_TIMING } from '../../packages/testing/src/cluster/test-agent.ts';
-import { createAgentTlsIssuer } from '../../packages/testing/src/credentials/agent-tls.ts';
 import { Doctor, Machine } from './support.ts';
 
 const DAY_MS = 86_400_000;

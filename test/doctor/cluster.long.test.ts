@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freePort } from '@lictor/base/system';
+import { run } from '@lictor/cli/internal/testing';
+import { until } from '@lictor/test-kit';
+import type { LocalCluster, TestAgent } from '@lictor/testing/cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../../packages/base/src/testing/index.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { until } from '../../packages/test-kit/src/index.ts';
-import type { LocalCluster, TestAgent } from '../../packages/testing/src/cluster/index.ts';
 import { type Checks, Doctor, type Machine, ROOMY, startPatient } from './support.ts';
 
 const SERVICES = Array.from({ length: 40 }, (_, number) => `service-${number}`);

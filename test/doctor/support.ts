@@ -2,17 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Clock, sleep } from '../../packages/base/src/index.ts';
-import { freePorts, SteadyClock } from '../../packages/base/src/testing/index.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import type { DoctorCheck, DoctorReport } from '../../packages/protocol/src/index.ts';
-import type { DiskUsage } from '../../packages/protocol/src/internal.ts';
-import type { RaftStorage } from '../../packages/server/src/index.ts';
-import { until } from '../../packages/test-kit/src/index.ts';
-import { aclConfig, agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
-import { relayCount } from '../../packages/testing/src/cluster/faults/index.ts';
-import { Faults, LocalCluster, TestAgent } from '../../packages/testing/src/cluster/index.ts';
-import { CALM_TIMING } from '../../packages/testing/src/cluster/test-agent.ts';
+import { type Clock, sleep } from '@lictor/base';
+import { freePorts, SteadyClock } from '@lictor/base/testing';
+import { run } from '@lictor/cli/internal/testing';
+import type { DiskUsage, DoctorCheck, DoctorReport } from '@lictor/protocol/internal';
+import type { RaftStorage } from '@lictor/server/internal';
+import { until } from '@lictor/test-kit';
+import { Faults, LocalCluster, TestAgent } from '@lictor/testing/cluster';
+import { aclConfig, agentConfig, CALM_TIMING, relayCount } from '@lictor/testing/internal/testing';
 
 export const ROOMY: DiskUsage = { freeBytes: 50 * 2 ** 30, totalBytes: 100 * 2 ** 30, freeInodes: 1e6, totalInodes: 2e6 };
 

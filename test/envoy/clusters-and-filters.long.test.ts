@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Agent, createServer, request } from 'node:http';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ProxyReport } from '../../packages/protocol/src/index.ts';
 import { freePorts } from '../support/process.ts';
 import { appsBehind, ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE, TestMesh } from '../traffic/support/mesh.ts';

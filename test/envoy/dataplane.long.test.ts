@@ -4,13 +4,12 @@ import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { GRPC_STATUS, SimulatedProxy } from '@lictor/bench';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts, LICTOR, missingPrograms, run, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
-import { GRPC_STATUS } from '../../packages/bench/src/fleet/raw-grpc.ts';
-import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const PORT_NAMES = ['app', 'api', 'web', 'upstream', 'apiAdmin', 'webAdmin', 'graceful', 'dns', 'scrape', 'merge'] as const;
 const API_TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'api' }] };

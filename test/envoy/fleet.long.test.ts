@@ -1,9 +1,6 @@
+import { Fleet, FleetProxies, LICTOR, Scope } from '@lictor/bench';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FleetProxies } from '../../packages/bench/src/fleet/proxies.ts';
-import { Fleet } from '../../packages/bench/src/fleet/fleet.ts';
-import { Scope } from '../../packages/bench/src/targets/scope.ts';
-import { LICTOR } from '../../packages/bench/src/targets/target.ts';
-import type { ProxyReport } from '../../packages/protocol/src/index.ts';
 import { until } from '../support/process.ts';
 
 const PROXIES = 500;

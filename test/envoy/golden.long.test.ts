@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ProxyReport, ProxySnapshot } from '../../packages/protocol/src/internal.ts';
-import type { ResourceKind, Resources } from '../../packages/xds/src/index.ts';
+import { resourcesIn, SimulatedProxy } from '@lictor/bench';
+import type { ProxyReport, ProxySnapshot } from '@lictor/protocol/internal';
+import type { ResourceKind, Resources } from '@lictor/xds/internal';
 import {
   printResources,
   printSnapshot,
@@ -13,12 +13,12 @@ import {
   SCENARIO_NAMES,
   writeFile,
   writeGolden,
-} from '../../packages/xds/src/testing/scenarios.ts';
+} from '@lictor/xds/internal/testing';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts, run, until } from '../support/process.ts';
-import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
 import { startDatacenters } from '../traffic/support/datacenters.ts';
+import { ENVOY, type TestMesh } from '../traffic/support/mesh.ts';
 import { exportsTo, peerMeshes, startPeerable } from './support/peered-meshes.ts';
-import { resourcesIn, SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 import { type SnapshotAgent, startSnapshotAgent } from './support/snapshot-agent.ts';
 import { staticConfig } from './support/static-config.ts';
 

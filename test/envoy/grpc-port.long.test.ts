@@ -2,13 +2,21 @@ import { once } from 'node:events';
 import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
+import {
+  connectGrpc,
+  DELTA_ADS,
+  framed,
+  GRPC_STATUS,
+  HEALTH_CHECK,
+  RawCall,
+  SimulatedProxy,
+  type SimulatedProxyOptions,
+} from '@lictor/bench';
+import type { ProxyReport } from '@lictor/protocol/internal';
+import { encodeMessage, RESOURCE_TYPES } from '@lictor/xds/internal';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ProxyReport } from '../../packages/protocol/src/index.ts';
-import { encodeMessage, RESOURCE_TYPES } from '../../packages/xds/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { until } from '../support/process.ts';
-import { connectGrpc, DELTA_ADS, framed, GRPC_STATUS, HEALTH_CHECK, RawCall } from '../../packages/bench/src/fleet/raw-grpc.ts';
-import { SimulatedProxy, type SimulatedProxyOptions } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const MIB = 2 ** 20;
 const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';

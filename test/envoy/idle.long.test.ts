@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
+import type { Timer } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { nodeOf, sidecar, SimulatedProxy } from '@lictor/bench';
+import type { ProxyReport } from '@lictor/protocol/internal';
+import { aclConfig, agentConfig } from '@lictor/testing/internal/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { startEmbeddedAgent } from '../../packages/agent/src/index.ts';
-import type { ProxyReport, Timer } from '../../packages/protocol/src/index.ts';
-import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { aclConfig, agentConfig } from '../../packages/testing/src/cluster/agent-config.ts';
 import { freePorts, until } from '../support/process.ts';
-import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
-import { nodeOf, sidecar } from '../../packages/bench/src/fleet/fleet.ts';
 
 const PROXIES = 40;
 const MINUTE_MS = 60_000;

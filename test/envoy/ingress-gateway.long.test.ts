@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { type HostCertificate, hostCertificate, probe } from '@lictor/proxy/internal/testing';
+import { connectChat, serveChat } from '@lictor/traffic/internal/testing';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { probe } from '../../packages/proxy/src/testing/callee.ts';
-import { type HostCertificate, hostCertificate } from '../../packages/proxy/src/testing/host-certificate.ts';
-import { connectChat, serveChat } from '../../packages/traffic/src/http2/testing/grpc.ts';
 import { freePorts, type TestProcess } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { HTTP_EVERYWHERE, PROXIES, TestMesh } from '../traffic/support/mesh.ts';

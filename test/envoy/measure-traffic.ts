@@ -1,8 +1,8 @@
 // Measures what observed traffic costs the agent and Envoy for each request, and how soon a new edge is readable:
 //   npx node --conditions=lictor-source test/envoy/measure-traffic.ts
-import { Agent, createServer, get } from 'node:http';
 import { readFileSync } from 'node:fs';
-import { readProcessStats } from '../../packages/test-kit/src/index.ts';
+import { Agent, createServer, get } from 'node:http';
+import { readProcessStats } from '@lictor/test-kit';
 import { until } from '../support/process.ts';
 import { HTTP_EVERYWHERE, TestMesh } from '../traffic/support/mesh.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { volume } from '../../packages/test-kit/src/index.ts';
 import { ROOT } from '../support/process.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
 import { randomMesh, type Trial } from './support/oracle/random.ts';

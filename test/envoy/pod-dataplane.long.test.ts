@@ -5,17 +5,16 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { systemClock } from '@lictor/base/system';
+import { GRPC_STATUS } from '@lictor/bench';
+import { DEFAULT_DATAPLANE_SETTINGS } from '@lictor/dataplane/internal';
+import { ServerClient } from '@lictor/dataplane/internal/testing';
+import { decode, Secret, type TapPage, trafficReport } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { ServerClient } from '../../packages/dataplane/src/server-client.ts';
-import { DEFAULT_DATAPLANE_SETTINGS } from '../../packages/dataplane/src/settings.ts';
-import { systemClock } from '../../packages/base/src/system/index.ts';
-import { decode, Secret, type TapPage } from '../../packages/protocol/src/index.ts';
-import { trafficReport } from '../../packages/protocol/src/internal.ts';
 import { freePortRange, freePorts, LICTOR, run, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE } from '../traffic/support/mesh.ts';
 import { DataplaneServers, HOSTS } from './support/dataplane-servers.ts';
-import { GRPC_STATUS } from '../../packages/bench/src/fleet/raw-grpc.ts';
 
 const PORT_NAMES = [
   'app',

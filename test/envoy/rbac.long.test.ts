@@ -5,20 +5,12 @@ import { Agent, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { canonicaliseRequest, type Decision, evaluateIntention, hasPathRule } from '@lictor/mesh/internal';
+import { createTestCa, subjectAltNameExtension, type TestLeaf } from '@lictor/pki/testing';
+import { type AuditScope, decode, type InboundSnapshot, intention, nodeService, type ProxySnapshot } from '@lictor/protocol/internal';
+import { buildResources } from '@lictor/xds/internal';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { canonicaliseRequest, type Decision, evaluateIntention, hasPathRule } from '../../packages/mesh/src/index.ts';
-import { subjectAltNameExtension } from '../../packages/pki/src/certificate/extensions-write.ts';
-import { createTestCa, type TestLeaf } from '../../packages/pki/src/testing/index.ts';
-import {
-  type AuditScope,
-  decode,
-  type InboundSnapshot,
-  intention,
-  nodeService,
-  type ProxySnapshot,
-} from '../../packages/protocol/src/index.ts';
-import { buildResources } from '../../packages/xds/src/index.ts';
 import { TestProcess, until } from '../support/process.ts';
 import { createEchoApp } from '../traffic/support/apps.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';

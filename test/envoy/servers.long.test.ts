@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SimulatedProxy } from '@lictor/bench';
+import type { ProxyReport } from '@lictor/protocol/internal';
+import { type LocalCluster, startCluster, type TestAgent } from '@lictor/testing/cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { ProxyReport } from '../../packages/protocol/src/index.ts';
-import { type LocalCluster, startCluster, type TestAgent } from '../../packages/testing/src/cluster/index.ts';
 import { freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
-import { SimulatedProxy } from '../../packages/bench/src/fleet/simulated-proxy.ts';
 
 const TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'web' }] };
 const BROKEN_HOST = '127.0.0.4';

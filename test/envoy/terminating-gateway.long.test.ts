@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import * as https from 'node:https';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { createTestCa } from '@lictor/pki/testing';
+import { closed } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createTestCa } from '../../packages/pki/src/testing/index.ts';
-import { closed } from '../../packages/test-kit/src/index.ts';
 import { appsBehind, ask, createEchoApp } from '../traffic/support/apps.ts';
 import { HTTP_EVERYWHERE, PROXIES, SUBSETS, TestMesh } from '../traffic/support/mesh.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type AgentCa, createAgentCa } from '@lictor/server/internal/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { type AgentCa, createAgentCa } from '../../packages/server/src/tls/testing/certificates.ts';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts, type TestProcess } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
+import type { ProxyReport } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ProxyReport } from '../../packages/protocol/src/index.ts';
 import { freePorts, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
 import { ENVOY, HTTP_EVERYWHERE, TestMesh } from '../traffic/support/mesh.ts';

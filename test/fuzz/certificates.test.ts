@@ -1,9 +1,8 @@
 import { X509Certificate } from 'node:crypto';
-import fc from 'fast-check';
-import { beforeAll, describe, expect, it } from 'vitest';
 import {
   type CertificateRequest,
   createCsr,
+  decodeFirstPem,
   encodePem,
   generatePrivateKey,
   parseCertificate,
@@ -15,12 +14,13 @@ import {
   TrustBundle,
   verifyCsr,
   verifyPeer,
-} from '../../packages/pki/src/index.ts';
-import { Secret } from '../../packages/protocol/src/index.ts';
-import { decodeFirstPem } from '../../packages/pki/src/pem/index.ts';
-import { createTestCa, type TestCa } from '../../packages/pki/src/testing/index.ts';
-import { mutatedBytes, mutatedText } from './support/mutate.ts';
+} from '@lictor/pki/internal';
+import { createTestCa, type TestCa } from '@lictor/pki/testing';
+import { Secret } from '@lictor/protocol/internal';
+import fc from 'fast-check';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { mutatedDer } from './support/mutate-der.ts';
+import { mutatedBytes, mutatedText } from './support/mutate.ts';
 
 /** Mutated certificates, requests and keys, whose lengths are still consistent. */
 const NOW_MS = Date.UTC(2026, 0, 1);

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expandTemplate } from '@lictor/config/internal';
+import { loadTexts, LOOPBACK, PRIVATE } from '@lictor/config/internal/testing';
+import { InputError } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../../packages/config/src/config-error.ts';
-import { expandTemplate } from '../../packages/config/src/sockaddr/template.ts';
-import { loadTexts, LOOPBACK, PRIVATE } from '../../packages/config/src/testing/environment.ts';
 import { mutatedBytes, mutatedJson, mutatedText } from './support/mutate.ts';
 
 /** Configuration files with mistakes. Tests beside the code use any text, and any value for any option. */
@@ -40,19 +40,19 @@ function readSeed(name: string): string {
   return readFileSync(join(import.meta.dirname, 'seeds', name), 'utf8');
 }
 
-/** Loads a file and returns whether it was accepted. Any error but a ConfigError fails the test. */
+/** Loads a file and returns whether it was accepted. Any error but a InputError fails the test. */
 function load(name: string, content: string): boolean {
   try {
     loadTexts({ [name]: content });
     return true;
   } catch (error) {
-    if (!(error instanceof ConfigError)) throw new Error(`not a ConfigError: ${String(error)}`, { cause: error });
+    if (!(error instanceof InputError)) throw new Error(`not a InputError: ${String(error)}`, { cause: error });
     expect(error.message).toMatch(/^(?!.*(?:undefined|\[object|NaN)).*\S/);
     return false;
   }
 }
 
-describe('a configuration file with mistakes is accepted or refused with a ConfigError', () => {
+describe('a configuration file with mistakes is accepted or refused with a InputError', () => {
   it('and accepted without mistakes', () => {
     for (const seed of JSON_CORPUS) expect(load('/dir/a.json', JSON.stringify(seed))).toBe(true);
     for (const seed of HCL_CORPUS) expect(load('/dir/a.hcl', seed)).toBe(true);

@@ -1,17 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
+import { isConsulState, openArchive, recordsAsJson, skipMsgpack } from '@lictor/server/internal';
+import {
+  archiveOf,
+  createTestServer,
+  decodeSnapshotNow,
+  encodeImported,
+  readArchive,
+  type TestServer,
+} from '@lictor/server/internal/testing';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LictorError } from '../../packages/protocol/src/index.ts';
-import { FakeClock, seededRandom } from '../../packages/protocol/src/testing.ts';
-import { encodeImported, openArchive } from '../../packages/server/src/consul-archive/open.ts';
-import { recordsAsJson } from '../../packages/server/src/consul-archive/record-json.ts';
-import { archiveOf } from '../../packages/server/src/consul-archive/testing/archives.ts';
-import { isConsulState, readArchive } from '../../packages/server/src/fsm/snapshot/archive.ts';
-import { skipMsgpack } from '../../packages/server/src/msgpack/walk.ts';
-import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';
-import { decodeSnapshotNow } from '../../packages/server/src/testing/store.ts';
 import { ConsulSample } from '../consul-archive/sample.ts';
 import { mutatedBytes } from './support/mutate.ts';
 

@@ -1,8 +1,7 @@
+import { createApiRoutes, sendRaw, statusesOf } from '@lictor/api/internal/testing';
+import { type LiveAgent, startLiveAgent } from '@lictor/cli/internal/testing';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createApiRoutes } from '../../packages/api/src/http/routes.ts';
-import { sendRaw, statusesOf } from '../../packages/api/src/testing/raw-http.ts';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 import { mutatedBytes, mutatedJson, mutatedText } from './support/mutate.ts';
 
 /** A whole agent receives requests with mistakes. Tests beside the code use random bodies and request lines. */

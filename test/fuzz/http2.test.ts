@@ -1,35 +1,35 @@
-import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import type { HeaderList } from '../../packages/traffic/src/http/headers.ts';
-import { replyLocally } from '../../packages/traffic/src/http/local-reply.ts';
+import { type HeaderList, replyLocally } from '@lictor/traffic/internal';
 import {
   ACK_FLAG,
+  callFramePeer,
   CANCEL,
   CONTINUATION,
   DATA,
   END_HEADERS_FLAG,
   END_STREAM_FLAG,
+  frame,
+  type FramePeer,
+  GET,
   GOAWAY,
+  HEAD_ONLY,
+  HEADER_TABLE_SIZE,
   HEADERS,
+  headersFrame,
+  INITIAL_WINDOW_SIZE,
   PADDED_FLAG,
   PING,
   PRIORITY,
+  type Recorder,
   RST_STREAM,
-  SETTINGS,
-  WINDOW_UPDATE,
-} from '../../packages/traffic/src/http2/core/frame.ts';
-import { HEADER_TABLE_SIZE, INITIAL_WINDOW_SIZE } from '../../packages/traffic/src/http2/core/settings.ts';
-import { callFramePeer, type FramePeer, serveFramePeer } from '../../packages/traffic/src/http2/testing/frame-peer.ts';
-import {
-  frame,
-  GET,
-  HEAD_ONLY,
-  headersFrame,
+  serveFramePeer,
   settingFrame,
+  SETTINGS,
   uint32,
   WHOLE_MESSAGE,
-} from '../../packages/traffic/src/http2/testing/frames.ts';
-import type { Recorder } from '../../packages/traffic/src/http2/testing/peers.ts';
+  WINDOW_UPDATE,
+} from '@lictor/traffic/internal/testing';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
 import { mutatedBytes } from './support/mutate.ts';
 
 /** Valid frames of HTTP/2 arrive in any order, with mistakes in their payloads or anywhere, and in any pieces. */

@@ -1,11 +1,17 @@
 import { crc32 } from 'node:zlib';
+import { decodeFrame, decodeMembership, encodeFrame, type Entry, type Message, RaftError, type SnapshotMeta } from '@lictor/raft/internal';
+import {
+  decodeEntry,
+  decodeLogState,
+  encodeEntry,
+  encodeLogState,
+  encodeMembership,
+  MAX_FRAME_BYTES,
+  SnapshotDecoder,
+  SnapshotEncoder,
+} from '@lictor/raft/internal/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeMembership, encodeMembership } from '../../packages/raft/src/core/membership.ts';
-import { type Entry, type Message, RaftError, type SnapshotMeta } from '../../packages/raft/src/index.ts';
-import { decodeEntry, decodeLogState, encodeEntry, encodeLogState } from '../../packages/raft/src/storage/log-record.ts';
-import { SnapshotDecoder, SnapshotEncoder } from '../../packages/raft/src/storage/snapshot-format.ts';
-import { decodeFrame, encodeFrame, MAX_FRAME_BYTES } from '../../packages/raft/src/transport/codec.ts';
 import { mutatedBytes, mutatedJson } from './support/mutate.ts';
 
 /** Mutated frames of other servers, and mutated records and snapshots. Raft must refuse them or read them consistently. */

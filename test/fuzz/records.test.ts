@@ -3,15 +3,14 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32, gunzipSync, gzipSync } from 'node:zlib';
+import { silentLogger } from '@lictor/base';
+import { run } from '@lictor/cli/internal/testing';
+import { createFileStore } from '@lictor/client-agent/internal/testing';
+import { decode, LictorError, registerRequest } from '@lictor/protocol/internal';
+import { encodeStateValue as encodeMsgpack } from '@lictor/server/internal';
+import { createTestServer, decodeMsgpack, endRecord, measureMsgpack, RECORD_TYPES, type TestServer } from '@lictor/server/internal/testing';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decode, LictorError, registerRequest, silentLogger } from '../../packages/protocol/src/index.ts';
-import { createFileStore } from '../../packages/client-agent/src/local/persistence.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { decodeMsgpack, encodeMsgpack } from '../../packages/server/src/msgpack/codec.ts';
-import { measureMsgpack } from '../../packages/server/src/msgpack/measure.ts';
-import { endRecord, RECORD_TYPES } from '../../packages/server/src/fsm/snapshot/format.ts';
-import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';
 import { mutatedBytes, mutatedJson } from './support/mutate.ts';
 
 /** Mutated files that an agent reads: snapshot archives and the agent's stored services and checks. */

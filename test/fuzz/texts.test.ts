@@ -1,11 +1,11 @@
+import { commandTable } from '@lictor/cli';
+import { run } from '@lictor/cli/internal/testing';
+import { compileFilter, fields, FilterError } from '@lictor/mesh/internal';
+import { INT, STRING, STRING_LIST, STRING_MAP } from '@lictor/mesh/internal/testing';
+import { formatSpiffeId, maybeParseSpiffeId } from '@lictor/pki/internal';
+import { formatDuration, parseDuration } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatDuration, parseDuration } from '../../packages/protocol/src/index.ts';
-import { INT, STRING, STRING_LIST, STRING_MAP } from '../../packages/mesh/src/filter/field-type.ts';
-import { compileFilter, FilterError, fields } from '../../packages/mesh/src/filter/index.ts';
-import { formatSpiffeId, maybeParseSpiffeId } from '../../packages/pki/src/index.ts';
-import { commandTable } from '../../packages/cli/src/commands/table.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
 import { mutatedText } from './support/mutate.ts';
 
 /** Mutated texts of small languages. Tests beside the code use random texts and words. */

@@ -1,17 +1,16 @@
-import type { TLSSocket } from 'node:tls';
 import { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { createDnsHandler, type DnsHandler } from '@lictor/api/internal';
+import { decodeRequest } from '@lictor/api/internal/testing';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { createTestConfig } from '@lictor/config/internal/testing';
+import { decode, registerRequest } from '@lictor/protocol/internal';
+import { encodeFrame, encodeRefusal, FRAME, FrameError, TunnelConnection, type TunnelEvents } from '@lictor/proxy/internal/testing';
+import { createTestServer, type TestServer } from '@lictor/server/internal/testing';
+import { type ByteEnd, REFUSAL } from '@lictor/traffic/internal';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decode, registerRequest, silentMetrics } from '../../packages/protocol/src/index.ts';
-import { FakeClock, MemoryLogger, seededRandom } from '../../packages/base/src/testing/index.ts';
-import { createDnsHandler, type DnsHandler } from '../../packages/api/src/dns/handler.ts';
-import { decodeRequest } from '../../packages/api/src/dns/decode.ts';
-import { createTestConfig } from '../../packages/config/src/testing/config.ts';
-import { createTestServer, type TestServer } from '../../packages/server/src/testing/index.ts';
-import type { ByteEnd } from '../../packages/traffic/src/relay/end.ts';
-import { REFUSAL } from '../../packages/traffic/src/relay/refusal.ts';
-import { TunnelConnection, type TunnelEvents } from '../../packages/proxy/src/tunnel/connection.ts';
-import { encodeFrame, encodeRefusal, FRAME, FrameError } from '../../packages/proxy/src/tunnel/frame.ts';
 import { mutatedBytes } from './support/mutate.ts';
 
 /** Mutated bytes of valid peers. */

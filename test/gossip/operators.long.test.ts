@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { columnize } from '@lictor/cli/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { columnize } from '../../packages/cli/src/text/columns.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';
 import { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad } from '../cluster/support/steady-load.ts';
-import { until, type Finished } from '../support/process.ts';
+import { type Finished, until } from '../support/process.ts';
 import { newKey } from './support.ts';
 
 /** Operations on the gossip pool of three servers and three client agents, by the command line. */

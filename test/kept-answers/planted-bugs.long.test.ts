@@ -1,5 +1,5 @@
+import { sampleOf } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sampleOf } from '../../packages/test-kit/src/index.ts';
 import { environmentWith, PLANTED_BUGS } from './planted-bugs.ts';
 import { TRIALS, Users } from './trials.ts';
 

@@ -1,5 +1,4 @@
-import type { PlantedBug } from '../../packages/test-kit/src/mutants.ts';
-import { plant } from '../../packages/test-kit/src/plant.ts';
+import { plant, type PlantedBug } from '@lictor/test-kit';
 
 /** Mistakes in the invalidation of kept answers, each with the trial that must find it. The simulator has those that need a cluster. */
 export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] = [

@@ -1,8 +1,6 @@
+import { FakeClock } from '@lictor/base/testing';
+import { contend, isConflict, type KubeApi, KubeError, LEASES, resourceType, SECRETS } from '@lictor/kubernetes/internal/testing';
 import { describe, expect, it } from 'vitest';
-import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { isConflict, type KubeApi, KubeError } from '../../packages/kubernetes/src/api/kube-api.ts';
-import { contend } from '../../packages/kubernetes/src/api/lease.ts';
-import { LEASES, resourceType, SECRETS } from '../../packages/kubernetes/src/api/resources.ts';
 import { hasKubernetes, Rig } from './support/rig.ts';
 
 /** Returns the API with some methods replaced. */

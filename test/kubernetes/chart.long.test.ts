@@ -1,29 +1,31 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { parse, parseAllDocuments } from 'yaml';
-import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { connectToKubernetes } from '../../packages/kubernetes/src/api/client.ts';
+import { FakeClock } from '@lictor/base/testing';
+import { cleanUp, connectToKubernetes, isUninstalling, settingsSchema, setUp } from '@lictor/kubernetes';
 import {
+  createAuthority,
   DEPLOYMENTS,
+  encodeData,
+  GROUP,
   type KubeObject,
   LEASES,
+  mustGetSecret,
+  mustGetText,
   NAMESPACES,
   PODS,
+  releaseLabels,
+  renewServerCertificate,
   type ResourceType,
   resourceType,
   SECRETS,
   SERVICE_ACCOUNTS,
   SERVICES,
-} from '../../packages/kubernetes/src/api/resources.ts';
-import { createAuthority } from '../../packages/kubernetes/src/certificates/authority.ts';
-import { renewServerCertificate } from '../../packages/kubernetes/src/certificates/renewal.ts';
-import { encodeData, mustGetSecret, mustGetText } from '../../packages/kubernetes/src/certificates/secrets.ts';
-import { withInstalledVersion } from '../../packages/kubernetes/src/common/compatibility.ts';
-import { GROUP, releaseLabels } from '../../packages/kubernetes/src/common/names.ts';
-import { cleanUp, isUninstalling, settingsSchema, setUp } from '../../packages/kubernetes/src/index.ts';
-import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
-import { decode } from '../../packages/protocol/src/index.ts';
+  settingsWith,
+  withInstalledVersion,
+} from '@lictor/kubernetes/internal/testing';
+import { decode } from '@lictor/protocol/internal';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
 import { BIN } from '../support/control-plane.ts';
 import { type Finished, missingPrograms, run } from '../support/process.ts';
 import { CHART, permissionsOfParts, type Rule } from './support/chart.ts';

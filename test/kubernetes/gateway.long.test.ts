@@ -1,36 +1,39 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { parse, parseAllDocuments } from 'yaml';
-import { systemClock, systemRandom } from '../../packages/base/src/system/index.ts';
-import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { connectToKubernetes } from '../../packages/kubernetes/src/api/client.ts';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
+import { connectToKubernetes } from '@lictor/kubernetes';
 import {
+  type Condition,
+  type ControllerContext,
+  createAuthority,
+  dataplaneContainer,
   type Deployment,
   DEPLOYMENTS,
+  DISCOVERY_INTERVAL_MS,
+  type Gateway,
+  GATEWAY_PERMISSIONS,
+  type GatewayClass,
+  GROUP,
   type KubeObject,
   NAMESPACES,
+  NameTable,
+  planPod,
   type Pod,
   PODS,
+  readClusterId,
+  recordPrefixOf,
   resourceType,
+  type Route,
+  runGateways,
   SECRETS,
   SERVICE_ACCOUNTS,
   SERVICES,
-} from '../../packages/kubernetes/src/api/resources.ts';
-import { createAuthority } from '../../packages/kubernetes/src/certificates/authority.ts';
-import { readClusterId } from '../../packages/kubernetes/src/common/cluster-id.ts';
-import type { ControllerContext } from '../../packages/kubernetes/src/common/context.ts';
-import { GROUP } from '../../packages/kubernetes/src/common/names.ts';
-import type { Condition, Gateway, GatewayClass, Route } from '../../packages/kubernetes/src/gateway/objects.ts';
-import { GATEWAY_PERMISSIONS } from '../../packages/kubernetes/src/gateway/permissions.ts';
-import { runGateways } from '../../packages/kubernetes/src/gateway/run-gateways.ts';
-import { DISCOVERY_INTERVAL_MS } from '../../packages/kubernetes/src/gateway/served-kinds.ts';
-import { recordPrefixOf } from '../../packages/kubernetes/src/common/records.ts';
-import { dataplaneContainer } from '../../packages/kubernetes/src/inject/dataplane-container.ts';
-import { NameTable } from '../../packages/kubernetes/src/identity/name-table.ts';
-import { planPod } from '../../packages/kubernetes/src/pods/pod-plan.ts';
-import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
-import type { LictorClient } from '../../packages/sdk/src/index.ts';
+  settingsWith,
+} from '@lictor/kubernetes/internal/testing';
+import type { LictorClient } from '@lictor/sdk';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
 import { BIN } from '../support/control-plane.ts';
 import { run } from '../support/process.ts';
 import { CHART } from './support/chart.ts';

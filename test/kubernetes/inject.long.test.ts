@@ -1,31 +1,38 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { parse } from 'yaml';
-import { messageOf } from '../../packages/base/src/index.ts';
-import { systemRandom } from '../../packages/base/src/system/index.ts';
-import { FakeClock, freePort } from '../../packages/base/src/testing/index.ts';
-import { exchange } from '../../packages/cloud/src/http.ts';
-import { type Namespace, NAMESPACES, type Pod, PODS, resourceType, SECRETS } from '../../packages/kubernetes/src/api/resources.ts';
-import { createAuthority } from '../../packages/kubernetes/src/certificates/authority.ts';
-import { encodeData } from '../../packages/kubernetes/src/certificates/secrets.ts';
-import type { PodDraft } from '../../packages/kubernetes/src/common/annotation-reader.ts';
-import { injectionHandlers } from '../../packages/kubernetes/src/inject/handlers.ts';
-import { labelNamespaces } from '../../packages/kubernetes/src/inject/namespaces.ts';
-import { INJECT, isSelected } from '../../packages/kubernetes/src/inject/selection.ts';
-import { podWith, prefixed } from '../../packages/kubernetes/src/testing/pod-drafts.ts';
-import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
+import { messageOf } from '@lictor/base';
+import { freePort, systemRandom } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
+import { exchange } from '@lictor/cloud/internal/testing';
 import {
+  CERTIFICATE_LIFETIME_MS,
+  createAuthority,
+  draftWith,
+  encodeData,
+  INJECT,
+  injectionHandlers,
+  isSelected,
   keepCaBundles,
+  labelNamespaces,
+  LINGER_MS,
   MUTATING_WEBHOOKS,
+  type Namespace,
+  NAMESPACES,
+  type Pod,
+  type PodDraft,
+  PODS,
+  prefixed,
+  resourceType,
+  SECRETS,
+  serveWebhooks,
+  settingsWith,
   VALIDATING_WEBHOOKS,
   type WebhookConfiguration,
-} from '../../packages/kubernetes/src/webhook/ca-bundle.ts';
-import { CERTIFICATE_LIFETIME_MS } from '../../packages/kubernetes/src/webhook/certificate.ts';
-import { serveWebhooks } from '../../packages/kubernetes/src/webhook/serve.ts';
-import { LINGER_MS } from '../../packages/kubernetes/src/webhook/server.ts';
-import { Trust } from '../../packages/pki/src/internal.ts';
+} from '@lictor/kubernetes/internal/testing';
+import { Trust } from '@lictor/pki/internal';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { BIN } from '../support/control-plane.ts';
 import { ROOT, run } from '../support/process.ts';
 import { hasKubernetes, Rig } from './support/rig.ts';
@@ -87,7 +94,7 @@ describe.runIf(hasKubernetes())('injection', () => {
   async function startLeader() {
     const replica = await startReplica();
     await keepCaBundles(rig.context());
-    await expect.poll(() => outcomeOf('default', podWith(ASKING))).toBe('injected');
+    await expect.poll(() => outcomeOf('default', draftWith(ASKING))).toBe('injected');
     return replica;
   }
 
@@ -121,7 +128,7 @@ describe.runIf(hasKubernetes())('injection', () => {
     const limits = [{ type: 'Container', default: { cpu: '700m' } }];
     await rig.kube.create(LIMIT_RANGES, { metadata: { namespace, name: 'limits' }, spec: { limits } });
     const containers = [{ name: 'app', image: 'app', readinessProbe: { grpc: { port: 9000 } } }];
-    const draft = podWith({ ...ASKING, 'connect-service-upstreams': 'db:1234' }, { containers });
+    const draft = draftWith({ ...ASKING, 'connect-service-upstreams': 'db:1234' }, { containers });
     const limitsOf = ({ spec }: Pod) => spec?.initContainers?.map(({ resources }) => resources?.limits?.['cpu']);
     await expect.poll(async () => limitsOf(await createPod(namespace, draft))).toEqual(['700m', '700m']);
     const { metadata, spec } = await createPod(namespace, draft);
@@ -159,12 +166,12 @@ describe.runIf(hasKubernetes())('injection', () => {
     const [labelled, annotated] = [await createNamespace({ labels: prefixed(ASKING) }), await createNamespace(early)];
     expect(annotated.metadata.labels).toMatchObject(prefixed(ASKING));
     for (const name of ['early', labelled.metadata.name, annotated.metadata.name]) {
-      await expect.poll(() => outcomeOf(name, podWith({}))).toBe('injected');
-      expect(await outcomeOf(name, podWith({ 'connect-inject': 'false' }))).toBe('plain');
+      await expect.poll(() => outcomeOf(name, draftWith({}))).toBe('injected');
+      expect(await outcomeOf(name, draftWith({ 'connect-inject': 'false' }))).toBe('plain');
     }
     const released = await rig.kube.patch(NAMESPACES, annotated.metadata, { metadata: { annotations: { [INJECT]: null } } });
     expect(released.metadata.labels?.[INJECT]).toBeUndefined();
-    expect(await outcomeOf(annotated.metadata.name, podWith({}))).toBe('plain');
+    expect(await outcomeOf(annotated.metadata.name, draftWith({}))).toBe('plain');
   });
 
   it('meets the standard "restricted" in all but the init container of a transparent proxy', async () => {
@@ -177,10 +184,10 @@ describe.runIf(hasKubernetes())('injection', () => {
       seccompProfile: { type: 'RuntimeDefault' },
     };
     const spec = { containers: [{ name: 'app', image: 'app', securityContext }] };
-    const refusal = await outcomeOf(name, podWith(ASKING, spec));
+    const refusal = await outcomeOf(name, draftWith(ASKING, spec));
     expect(refusal).toMatch(/violates PodSecurity.*consul-connect-inject-init/);
     expect(refusal).not.toContain('consul-dataplane');
-    expect(await outcomeOf(name, podWith({ ...ASKING, 'transparent-proxy': 'false' }, spec))).toBe('injected');
+    expect(await outcomeOf(name, draftWith({ ...ASKING, 'transparent-proxy': 'false' }, spec))).toBe('injected');
   });
 
   it('renews its certificate, follows a new CA, and restores a lost bundle', async () => {
@@ -196,7 +203,7 @@ describe.runIf(hasKubernetes())('injection', () => {
     clock.jumpWallClock(CERTIFICATE_LIFETIME_MS * 0.7);
     await clock.advance(60_000);
     await expect.poll(serialNumber).not.toBe(first);
-    expect(await outcomeOf('default', podWith(ASKING))).toBe('injected');
+    expect(await outcomeOf('default', draftWith(ASKING))).toBe('injected');
 
     const bundle = btoa(await replaceAuthority(clock));
     const bundles = async () => (await rig.kube.get(MUTATING_WEBHOOKS, CONFIGURATION))?.webhooks?.map((hook) => hook.clientConfig.caBundle);
@@ -206,7 +213,7 @@ describe.runIf(hasKubernetes())('injection', () => {
     const bare = webhooks.map((hook) => ({ ...hook, clientConfig: { url: hook.clientConfig.url } }));
     await rig.kube.patch(MUTATING_WEBHOOKS, CONFIGURATION, { webhooks: bare });
     await expect.poll(bundles).toEqual([bundle, bundle, bundle]);
-    await expect.poll(() => outcomeOf('default', podWith(ASKING))).toBe('injected');
+    await expect.poll(() => outcomeOf('default', draftWith(ASKING))).toBe('injected');
   });
 
   it.each([
@@ -228,7 +235,7 @@ describe.runIf(hasKubernetes())('injection', () => {
       { labels: prefixed(ASKING) },
       { annotations: prefixed({ 'gateway-kind': 'api-gateway' }) },
       { labels: { app: 'lictor', release: 'lictor' } },
-    ].map((metadata) => ({ ...podWith({}), metadata }));
+    ].map((metadata) => ({ ...draftWith({}), metadata }));
     const settings = settingsWith({ connectInject });
     const cases = namespaces.flatMap((namespace) => pods.map((pod) => ({ namespace, pod })));
     const describeCase = ({ namespace, pod }: (typeof cases)[number], outcome: string): string =>

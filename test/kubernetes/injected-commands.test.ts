@@ -1,8 +1,6 @@
+import { run } from '@lictor/cli/internal/testing';
+import { admitPod, draftWith, namespaceWith, settingsWith } from '@lictor/kubernetes/internal/testing';
 import { describe, expect, it } from 'vitest';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { admitPod } from '../../packages/kubernetes/src/inject/pod.ts';
-import { namespaceWith, podWith } from '../../packages/kubernetes/src/testing/pod-drafts.ts';
-import { settingsWith } from '../../packages/kubernetes/src/testing/settings.ts';
 
 const ALL_FLAGS = {
   'connect-inject': 'true',
@@ -24,7 +22,7 @@ const ALL_FLAGS = {
 };
 
 describe('the commands of injection', () => {
-  const pod = podWith(ALL_FLAGS, { containers: [{ name: 'app', readinessProbe: { tcpSocket: { port: 80 } } }] });
+  const pod = draftWith(ALL_FLAGS, { containers: [{ name: 'app', readinessProbe: { tcpSocket: { port: 80 } } }] });
   const admission = admitPod(pod, namespaceWith(), { settings: settingsWith(), serverCaPem: 'PEM' });
   const containers = (admission.isAllowed && admission.changed?.spec?.initContainers) || [];
 

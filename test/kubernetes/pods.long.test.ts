@@ -1,15 +1,27 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FakeClock } from '@lictor/base/testing';
+import {
+  DEPLOYMENTS,
+  GRACE_MS,
+  GROUP,
+  NODES,
+  type Pod,
+  PODS,
+  type PodSketch,
+  podWith,
+  registerPods,
+  ROUND_MS,
+  runningAt,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+  SERVICES,
+  serviceWith,
+  TOKEN_AUDIENCE,
+  virtualIpsOf,
+} from '@lictor/kubernetes/internal/testing';
+import type { ApiToken, LictorClient } from '@lictor/sdk';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import { FakeClock } from '../../packages/base/src/testing/index.ts';
-import { DEPLOYMENTS, NODES, type Pod, PODS, SECRETS, SERVICE_ACCOUNTS, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
-import { GROUP, TOKEN_AUDIENCE } from '../../packages/kubernetes/src/common/names.ts';
-import { ROUND_MS } from '../../packages/kubernetes/src/common/rounds.ts';
-import { GRACE_MS } from '../../packages/kubernetes/src/identity/mesh-name.ts';
-import { registerPods } from '../../packages/kubernetes/src/pods/register-pods.ts';
-import { virtualIpsOf } from '../../packages/kubernetes/src/pods/virtual-ips.ts';
-import { type PodSketch, podWith, runningAt, serviceWith } from '../../packages/kubernetes/src/testing/pods.ts';
-import type { ApiToken, LictorClient } from '../../packages/sdk/src/index.ts';
 import { hasKubernetes, Rig, type TestContext } from './support/rig.ts';
 
 const METHOD = 'lictor-k8s-auth-method';

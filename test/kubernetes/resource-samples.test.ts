@@ -1,12 +1,17 @@
+import { isObject } from '@lictor/base';
+import {
+  camelCase,
+  ENTRY_KINDS,
+  openApiOf,
+  type OpenApiSchema,
+  planEntry,
+  readEntry,
+  specTypeOf,
+} from '@lictor/kubernetes/internal/testing';
+import { configEntryTypeOf, parseConfigEntry } from '@lictor/mesh/internal';
+import { type Fields, SAMPLE_ENTRIES } from '@lictor/mesh/internal/testing';
+import type { schema } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { isObject } from '../../packages/base/src/index.ts';
-import { planEntry } from '../../packages/kubernetes/src/resources/entry-plan.ts';
-import { readEntry, specTypeOf } from '../../packages/kubernetes/src/resources/entry-spec.ts';
-import { ENTRY_KINDS } from '../../packages/kubernetes/src/resources/kinds.ts';
-import { camelCase, type OpenApiSchema, openApiOf } from '../../packages/kubernetes/src/resources/open-api.ts';
-import { configEntryTypeOf, parseConfigEntry } from '../../packages/mesh/src/config-entry/index.ts';
-import { type Fields, SAMPLE_ENTRIES } from '../../packages/mesh/src/config-entry/testing/samples.ts';
-import type { schema } from '../../packages/protocol/src/index.ts';
 
 const OWNER = { datacenter: 'dc1', clusterId: 'here' };
 

@@ -1,14 +1,20 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { freePorts } from '@lictor/base/testing';
+import {
+  followResources,
+  portProtocolsOf,
+  type Resource,
+  RESOURCE_KINDS,
+  type ResourceKind,
+  resourceType,
+  SECRETS,
+  SERVICES,
+} from '@lictor/kubernetes/internal/testing';
+import type { LictorClient } from '@lictor/sdk';
+import { type LocalCluster, startCluster } from '@lictor/testing/cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { resourceType, SECRETS, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
-import { portProtocolsOf } from '../../packages/kubernetes/src/pods/protocols.ts';
-import { followResources } from '../../packages/kubernetes/src/resources/index.ts';
-import { RESOURCE_KINDS, type Resource, type ResourceKind } from '../../packages/kubernetes/src/resources/kinds.ts';
-import { freePorts } from '../../packages/protocol/src/testing.ts';
-import type { LictorClient } from '../../packages/sdk/src/index.ts';
-import { type LocalCluster, startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { BIN } from '../support/control-plane.ts';
 import { ROOT } from '../support/process.ts';
 import { hasKubernetes, Rig, type TestContext } from './support/rig.ts';

@@ -1,10 +1,15 @@
+import {
+  CatalogCopier,
+  type ControllerContext,
+  ENDPOINT_SLICES,
+  type KubeApi,
+  NODES,
+  type Service,
+  SERVICES,
+  syncCatalog,
+} from '@lictor/kubernetes/internal/testing';
+import type { LictorClient, Registration } from '@lictor/sdk';
 import { describe, expect, it } from 'vitest';
-import type { KubeApi } from '../../packages/kubernetes/src/api/kube-api.ts';
-import { ENDPOINT_SLICES, NODES, type Service, SERVICES } from '../../packages/kubernetes/src/api/resources.ts';
-import type { ControllerContext } from '../../packages/kubernetes/src/common/context.ts';
-import { syncCatalog } from '../../packages/kubernetes/src/sync/sync-catalog.ts';
-import { CatalogCopier } from '../../packages/kubernetes/src/sync/to-catalog.ts';
-import type { LictorClient, Registration } from '../../packages/sdk/src/index.ts';
 import { hasKubernetes, Rig, type TestContext } from './support/rig.ts';
 
 const PREFIX = 'consul.hashicorp.com/service-';

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { createClient, type LictorClient } from '@lictor/sdk';
 import { expect } from 'vitest';
-import { createClient, type LictorClient } from '../../packages/sdk/src/index.ts';
 import { findConsul } from '../support/consul.ts';
 import { type Finished, freePorts, LICTOR, run, TestProcess, until } from '../support/process.ts';
 

@@ -1,6 +1,6 @@
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { Secret } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Secret } from '../../packages/sdk/src/index.ts';
 import { LICTOR, type TestProcess, until } from '../support/process.ts';
 import { CONSUL, IS_CONSUL_1_8, lictor as runLictor, Machine, restoreSnapshot, ROOT_TOKEN } from './machine.ts';
 

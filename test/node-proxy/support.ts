@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type NetConnectOpts, type Server, type Socket } from 'node:net';
-import type { NodeProxyStatus } from '../../packages/proxy/src/internal.ts';
-import { createClient, type LictorClient, type ServiceRegistration } from '../../packages/sdk/src/index.ts';
+import type { NodeProxyStatus } from '@lictor/proxy/internal';
+import { createClient, type LictorClient, type ServiceRegistration } from '@lictor/sdk';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 

@@ -1,8 +1,7 @@
 import { gzipSync } from 'node:zlib';
+import { createApiRoutes, sendRaw, statusesOf } from '@lictor/api/internal/testing';
+import { type LiveAgent, startLiveAgent } from '@lictor/cli/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createApiRoutes } from '../../packages/api/src/http/routes.ts';
-import { sendRaw, statusesOf } from '../../packages/api/src/testing/raw-http.ts';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 
 /** Tests a whole agent's responses to browsers, and to requests that an attacker's page makes a browser send. */
 const MARKUP = '<script>alert(1)</script>';

@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type LiveAgent, startLiveAgent } from '@lictor/cli/internal/testing';
+import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CONFIG_ENTRY_KINDS } from '../../packages/protocol/src/index.ts';
-import { type LiveAgent, startLiveAgent } from '../../packages/cli/src/testing/live-agent.ts';
 
 /** Invalid JSON against a whole agent: prototype pollution, script checks, and paths of files. */
 const PROTOTYPE_NAMES = Object.getOwnPropertyNames(Object.prototype).toSorted();

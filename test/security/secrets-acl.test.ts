@@ -1,9 +1,9 @@
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from '@lictor/cli/internal/testing';
+import { createTestCa } from '@lictor/pki/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { createTestCa } from '../../packages/pki/src/testing/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts, type TestProcess, until } from '../support/process.ts';
 

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { commandTable } from '@lictor/cli';
+import { run } from '@lictor/cli/internal/testing';
+import { createTestCa } from '@lictor/pki/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createTestCa } from '../../packages/pki/src/testing/index.ts';
-import { commandTable } from '../../packages/cli/src/commands/table.ts';
-import { run } from '../../packages/cli/src/testing/run.ts';
-import { until, freePortRange, freePorts, LICTOR, TestProcess } from '../support/process.ts';
+import { freePortRange, freePorts, LICTOR, TestProcess, until } from '../support/process.ts';
 
 /**
  * Unique secrets are put in every input that takes one, processes log at the lowest level, and all outputs are searched for them

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CaRoots } from '../../packages/protocol/src/index.ts';
+import type { CaRoots } from '@lictor/protocol/internal';
 import type { Release } from '../surface/lists.ts';
 
 /** The samples grow older every day, and a server refuses data that it has last used more than a week ago. This allows a hundred years. */

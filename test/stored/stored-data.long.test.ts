@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, relative } from 'node:path';
+import type { IssuedCert } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { IssuedCert } from '../../packages/protocol/src/index.ts';
-import { until, freePorts, LICTOR, ROOT, run, TestProcess } from '../support/process.ts';
+import { freePorts, LICTOR, ROOT, run, TestProcess, until } from '../support/process.ts';
 import { RELEASES } from '../surface/lists.ts';
 import { isIssuedBy, Sample, splitChain } from './sample.ts';
 

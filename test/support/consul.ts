@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-export { findConsul } from '../../packages/conformance/src/differential/agents.ts';
+export { findConsul } from '@lictor/conformance';
 import { until, freePortRange, freePorts, type PortRange, sidecarPortsFlag, TestProcess } from './process.ts';
 
 const PORT_FLAGS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;

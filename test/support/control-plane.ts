@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { exchange } from '../../packages/cloud/src/http.ts';
-import { Trust } from '../../packages/pki/src/internal.ts';
-import { Secret } from '../../packages/protocol/src/index.ts';
+import { exchange } from '@lictor/cloud/internal/testing';
+import { Trust } from '@lictor/pki/internal';
+import { Secret } from '@lictor/protocol/internal';
 import { freePorts, missingPrograms, ROOT, run, TestProcess, until } from './process.ts';
 
 export const BIN = join(process.env['LICTOR_PROGRAMS'] ?? join(ROOT, 'node_modules/.cache/programs'), 'bin');

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import { TestProcess, type TestProcessOptions } from '../../packages/test-kit/src/index.ts';
+import { TestProcess, type TestProcessOptions } from '@lictor/test-kit';
 
-export { freePortRange, freePorts } from '../../packages/base/src/testing/index.ts';
-export { type Finished, run, TestProcess, until } from '../../packages/test-kit/src/index.ts';
+export { freePortRange, freePorts } from '@lictor/base/testing';
+export { type Finished, run, TestProcess, until } from '@lictor/test-kit';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
 export const LICTOR = resolve(ROOT, 'packages/cli/bin/lictor');

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '@lictor/base/testing';
+import { Program, until } from '@lictor/test-kit';
 import { onTestFinished } from 'vitest';
-import { freePorts } from '../../packages/base/src/testing/index.ts';
-import { Program, until } from '../../packages/test-kit/src/index.ts';
 import { ROOT } from './process.ts';
 
 export const WEED = join(process.env['LICTOR_PROGRAMS'] ?? join(ROOT, 'node_modules/.cache/programs'), 'bin/weed');

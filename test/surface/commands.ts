@@ -1,5 +1,5 @@
-import { commandTable } from '../../packages/cli/src/commands/table.ts';
-import { clientFlags } from '../../packages/cli/src/framework/http-flags.ts';
+import { commandTable } from '@lictor/cli';
+import { clientFlags } from '@lictor/cli/internal/testing';
 
 const CLIENT_FLAGS = Object.keys(clientFlags);
 const FLAG = /^ {2}-([\w-]+)(?:=<.*>)?$/gm;

@@ -1,4 +1,4 @@
-import { ALL_OPTIONS } from '../../packages/config/src/options/index.ts';
+import { ALL_OPTIONS } from '@lictor/config/internal';
 import { sourcesOf } from './sources.ts';
 
 const PROXY_SETTING = /(?:text|positive)\((\w+)(?:\.Config)?, '([a-z_]+)'\)/g;

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { Resolver } from 'node:dns/promises';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startEmbeddedAgent } from '../../packages/agent/src/index.ts';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
 import { freePorts } from '../support/process.ts';
 
 const TYPES = ['A', 'AAAA', 'SRV', 'TXT', 'NS', 'SOA', 'PTR'] as const;

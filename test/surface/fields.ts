@@ -1,4 +1,4 @@
-import { KINDS } from '../../packages/mesh/src/config-entry/kinds/index.ts';
+import { KINDS } from '@lictor/mesh/internal/testing';
 import {
   autopilotConfigurationRequest,
   caConfigurationRequest,
@@ -13,7 +13,7 @@ import {
   schema,
   serviceDefinition,
   sessionCreateRequest,
-} from '../../packages/protocol/src/index.ts';
+} from '@lictor/protocol/internal';
 
 /** What people and programs write: definitions in files, and bodies of requests. */
 const WRITTEN: Readonly<Record<string, schema.Schema<unknown>>> = {

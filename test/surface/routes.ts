@@ -1,17 +1,22 @@
 import { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
-import { decode, NO_TOKEN, serviceDefinition } from '../../packages/protocol/src/index.ts';
-import type { RuntimeConfig } from '../../packages/config/src/runtime-config.ts';
-import type { ApiDeps } from '../../packages/api/src/http/deps.ts';
-import { ApiRequest } from '../../packages/api/src/http/request/api-request.ts';
-import { parseReadParameters } from '../../packages/api/src/http/request/read-options.ts';
-import { parseTarget, QueryString } from '../../packages/api/src/http/request/target.ts';
-import { createRoutes } from '../../packages/api/src/http/routes.ts';
-import type { Route } from '../../packages/api/src/http/routing/route.ts';
-import { createTestConfig } from '../../packages/config/src/testing/config.ts';
-import { testDeps } from '../../packages/api/src/testing/http.ts';
-import { MemoryChecks, MemoryServices } from '../../packages/api/src/testing/local.ts';
-import { FakeServerRpc, readReply } from '../../packages/api/src/testing/server-rpc.ts';
+import type { ApiDeps } from '@lictor/api/internal';
+import {
+  ApiRequest,
+  createRoutes,
+  FakeServerRpc,
+  MemoryChecks,
+  MemoryServices,
+  parseReadParameters,
+  parseTarget,
+  QueryString,
+  readReply,
+  type Route,
+  testDeps,
+} from '@lictor/api/internal/testing';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { createTestConfig } from '@lictor/config/internal/testing';
+import { decode, NO_TOKEN, serviceDefinition } from '@lictor/protocol/internal';
 
 type Parameter = readonly [name: string, value: string];
 

@@ -27,7 +27,7 @@ const LISTS: Readonly<Record<string, () => readonly string[] | Promise<readonly 
 /** The SHA-256 of the released parts of all lists. It changes only when a release is added. */
 const RELEASED_DIGEST = '5f9dba48292c36a028c18f993acb5507c00117b042ec7c3196e53c930f65db97';
 /** What sibling packages take from each other is no public surface. Only the names that a release has listed must stay. */
-const INTERNAL_EXPORT = /^@lictor\/\S+\/internal /;
+const INTERNAL_EXPORT = /^@lictor\/\S+\/internal(?:\/testing)? /;
 
 it('the released parts of the lists are unchanged', () => {
   const hash = createHash('sha256');

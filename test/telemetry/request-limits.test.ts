@@ -1,5 +1,5 @@
+import { canMoveSockets } from '@lictor/base/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { canMoveSockets } from '../../packages/base/src/system/index.ts';
 import { ROOT_TOKEN, Users } from '../kept-answers/trials.ts';
 import { until } from '../support/process.ts';
 

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { volume } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
-import { volume } from '../../packages/test-kit/src/index.ts';
 import { freePorts, until } from '../support/process.ts';
 import { PROXIES, TestMesh } from './support/mesh.ts';
 

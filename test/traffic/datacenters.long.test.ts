@@ -1,6 +1,6 @@
+import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
+import { createClient } from '@lictor/sdk';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ProxySnapshot, ProxySnapshotRequest } from '../../packages/protocol/src/index.ts';
-import { createClient } from '../../packages/sdk/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 
 const WAN = { Address: '127.0.0.2', Port: 2 };

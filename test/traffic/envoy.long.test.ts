@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import * as http2 from 'node:http2';
 import type { AddressInfo, Server } from 'node:net';
+import { join } from '@lictor/sdk/connect';
+import { envoyArguments, type EnvoySidecar, findEnvoy } from '@lictor/test-kit';
+import { startCluster } from '@lictor/testing/cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { join } from '../../packages/sdk/src/connect/index.ts';
-import { type EnvoySidecar, envoyArguments, findEnvoy } from '../../packages/test-kit/src/index.ts';
-import { startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { freePorts, TestProcess } from '../support/process.ts';
 
 const ENVOY = findEnvoy();

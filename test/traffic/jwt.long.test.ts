@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
+import { createCertificateChain } from '@lictor/test-kit';
+import { JWT_EXAMPLES, type JwtExample, keySetOf, tokenOf } from '@lictor/traffic/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createCertificateChain } from '../../packages/test-kit/src/index.ts';
-import { JWT_EXAMPLES, type JwtExample, keySetOf, tokenOf } from '../../packages/traffic/src/inbound/jwt/testing/examples.ts';
 import { until } from '../support/process.ts';
 import { ask } from './support/apps.ts';
 import { HTTP_EVERYWHERE, PROXIES, TestMesh } from './support/mesh.ts';

@@ -1,10 +1,10 @@
 import * as http from 'node:http';
 import { connect, createServer } from 'node:net';
 import * as tls from 'node:tls';
+import { createTestCa } from '@lictor/pki/testing';
+import { closed } from '@lictor/test-kit';
+import { type LocalCluster, startCluster } from '@lictor/testing/cluster';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { createTestCa } from '../../packages/pki/src/testing/index.ts';
-import { closed } from '../../packages/test-kit/src/index.ts';
-import { type LocalCluster, startCluster } from '../../packages/testing/src/cluster/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts, LICTOR, run } from '../support/process.ts';
 import { ask } from './support/apps.ts';

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { join } from 'node:path';
+import type { AclToken } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { AclToken } from '../../packages/protocol/src/index.ts';
 import { TestAgent } from '../support/agent.ts';
 import { findChromium, Tab } from './support/browser.ts';
 import { browser, paste, report, setUpUi, shop, tab } from './support/fixture.ts';

@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { buildRoot, generatePrivateKey } from '@lictor/pki/internal';
+import { MemoryCaStore } from '@lictor/pki/testing';
+import { IntermediateProvider, IntermediateStore } from '@lictor/server/internal/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startEmbeddedAgent } from '../../packages/agent/src/index.ts';
-import { systemClock, systemRandom } from '../../packages/base/src/system/index.ts';
-import { buildRoot, generatePrivateKey } from '../../packages/pki/src/index.ts';
-import { MemoryCaStore } from '../../packages/pki/src/testing/index.ts';
-import { IntermediateProvider, IntermediateStore } from '../../packages/server/src/connect-ca/testing/intermediate-provider.ts';
 import { freePorts } from '../support/process.ts';
 import { findChromium, launch, Tab } from './support/browser.ts';
 

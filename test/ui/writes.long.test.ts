@@ -1,6 +1,6 @@
+import type { IntentionSuggestions } from '@lictor/protocol/internal';
 import type { Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { IntentionSuggestions } from '../../packages/protocol/src/index.ts';
 import { until } from '../support/process.ts';
 import { findChromium, Tab } from './support/browser.ts';
 import { browser, paste, setUpUi, shop, tab } from './support/fixture.ts';

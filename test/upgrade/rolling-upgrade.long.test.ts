@@ -1,15 +1,15 @@
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { IssuedCert } from '@lictor/protocol/internal';
+import { sampleOf } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { IssuedCert } from '../../packages/protocol/src/index.ts';
-import { sampleOf } from '../../packages/test-kit/src/index.ts';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { readKey, writeKey } from '../cluster/support/operator.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad, type SteadyRequest } from '../cluster/support/steady-load.ts';
 import { Sample } from '../stored/sample.ts';
 import { LICTOR, until } from '../support/process.ts';
-import { RELEASES, type Release } from '../surface/lists.ts';
+import { type Release, RELEASES } from '../surface/lists.ts';
 import { expectDoctorCopesWith } from './support/doctor.ts';
 import { earlierProgram } from './support/earlier-program.ts';
 import { readEveryKind } from './support/reads.ts';

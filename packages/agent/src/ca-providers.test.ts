@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BuiltinCaProvider, type CaProvider } from '@lictor/pki';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { freePorts } from '@lictor/base/testing';
+import { BuiltinCaProvider, type CaProvider } from '@lictor/pki/internal';
 import { MemoryCaStore } from '@lictor/pki/testing';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { freePorts } from '@lictor/protocol/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { startEmbeddedAgent } from './embedded.ts';
 

@@ -1,7 +1,7 @@
-import type { Agent } from '@lictor/client-agent';
-import { buildRoot, generatePrivateKey } from '@lictor/pki';
-import { silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import type { Agent } from '@lictor/client-agent/internal';
+import { buildRoot, generatePrivateKey } from '@lictor/pki/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
 

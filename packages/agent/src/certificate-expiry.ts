@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import type { Agent } from '@lictor/client-agent';
-import type { Clock, Logger, Metrics, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Timer } from '@lictor/base';
+import type { Agent } from '@lictor/client-agent/internal';
 import { type CertificateLife, expiresSoon, secondsLeft } from '@lictor/protocol/internal';
 
 /** `/v1/agent/metrics` shows only the gauges that were set in one interval of 10 s. */

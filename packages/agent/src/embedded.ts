@@ -1,12 +1,12 @@
 import { joinHostPort } from '@lictor/base';
-import { LogHub } from '@lictor/client-agent';
-import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
-import type { CaProviderFactory } from '@lictor/pki';
+import { LogHub } from '@lictor/client-agent/internal';
+import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config/internal';
+import type { CaProviderFactory } from '@lictor/pki/internal';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';
-import type { SettingsSource } from './settings/source.ts';
-import { type SystemAdapters, REAL_SYSTEM } from './system-adapters.ts';
 import type { ServerTiming } from './role/role.ts';
+import type { SettingsSource } from './settings/source.ts';
+import { REAL_SYSTEM, type SystemAdapters } from './system-adapters.ts';
 
 export interface EmbeddedAgentOptions {
   /** Configuration texts in HCL, as in files. Later texts take precedence, and a reload reads the list again. */
@@ -39,7 +39,7 @@ export interface EmbeddedAgent {
   stop(): Promise<void>;
 }
 
-/** Starts an agent in this process. @throws ConfigError, LictorError */
+/** Starts an agent in this process. @throws InputError, LictorError */
 export async function startEmbeddedAgent({ hcl, machine: given, onLog, ...options }: EmbeddedAgentOptions): Promise<EmbeddedAgent> {
   const environment = { ...systemLoadEnvironment, caProviderNames: [...(options.caProviders?.keys() ?? [])] };
   const load = (runningNodeId?: string, fetched?: FetchedLayer): RuntimeConfig =>

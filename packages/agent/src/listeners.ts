@@ -1,10 +1,8 @@
-import { type ApiDeps, type DnsDeps, startGrpcApi, startHttpApi } from '@lictor/api';
-import { ListenerThreads, SharedDns } from '@lictor/api/internal';
+import { type ApiDeps, type DnsDeps, ListenerThreads, SharedDns, startGrpcApi, startHttpApi } from '@lictor/api/internal';
 import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
-import type { Agent, LogHub } from '@lictor/client-agent';
-import { ApiAuditLog, type MetricsRegistry } from '@lictor/client-agent/internal';
-import { API_VERSION } from '@lictor/protocol';
+import { type Agent, ApiAuditLog, type LogHub, type MetricsRegistry } from '@lictor/client-agent/internal';
+import { API_VERSION } from '@lictor/protocol/internal';
 import type { Gossip } from './gossip/index.ts';
 import type { NodeRole } from './role/role.ts';
 import { collectStats } from './role/stats.ts';

@@ -1,16 +1,16 @@
 import { statSync } from 'node:fs';
+import { systemRandom } from '@lictor/base/system';
 import {
-  ConfigError,
+  checkNodeId,
+  deriveHostNodeId,
   loadConfig,
   type LoadEnvironment,
   type LoadRequest,
   resolveNodeId,
   type RuntimeConfig,
   systemLoadEnvironment,
-} from '@lictor/config';
-import { checkNodeId, deriveHostNodeId } from '@lictor/config/internal';
-import { LictorError } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
+} from '@lictor/config/internal';
+import { InputError, LictorError } from '@lictor/protocol/internal';
 import { checkKeyrings } from './gossip/keyrings.ts';
 import { ownFolderOf, takeOver } from './takeover.ts';
 
@@ -20,7 +20,7 @@ export const agentEnvironment: LoadEnvironment = { ...systemLoadEnvironment, che
 /**
  * Loads the configuration with the node's id, which the first start of an agent creates. A reload keeps the id of the running agent.
  * In a `data_dir` of Consul, a start takes over what Consul's agent has left, and `dataDir` is the folder with Lictor's own files.
- * @throws ConfigError
+ * @throws InputError
  */
 export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironment, runningNodeId?: string): RuntimeConfig {
   const config = loadConfig(request, environment);
@@ -32,16 +32,16 @@ export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironme
 }
 
 /**
- * Refuses an unusable PID file, node ID or keyring during the load, when the error can still name the file and line. @throws ConfigError
+ * Refuses an unusable PID file, node ID or keyring during the load, when the error can still name the file and line. @throws InputError
  */
 function checkStart(config: RuntimeConfig): void {
   if (config.pidFile !== '' && statSync(config.pidFile, { throwIfNoEntry: false })?.isDirectory() === true) {
-    throw new ConfigError(`pid_file ${JSON.stringify(config.pidFile)} is a directory`, { key: 'pid_file' });
+    throw new InputError(`pid_file ${JSON.stringify(config.pidFile)} is a directory`, { key: 'pid_file' });
   }
   checkNodeId(config.nodeId, config.dataDir);
   try {
     checkKeyrings(config);
   } catch (error) {
-    throw new ConfigError(LictorError.from(error).message, {}, { cause: error });
+    throw new InputError(LictorError.from(error).message, {}, { cause: error });
   }
 }

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LogHub } from '@lictor/client-agent';
-import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { systemClock } from '@lictor/protocol/system';
-import { freePorts } from '@lictor/protocol/testing';
+import { systemClock } from '@lictor/base/system';
+import { freePorts } from '@lictor/base/testing';
+import { LogHub } from '@lictor/client-agent/internal';
+import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadAgentConfig } from './load-config.ts';
 import { type ProcessAgent, startProcessAgent } from './process-agent.ts';

@@ -1,10 +1,9 @@
 import { type Logger, messageOf } from '@lictor/base';
 import { systemRandom, type Threads } from '@lictor/base/system';
-import { type Agent, createAgent, type LogHub } from '@lictor/client-agent';
-import { formatInterval, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
-import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config';
-import type { CaProviderFactory } from '@lictor/pki';
-import { API_VERSION, LictorError } from '@lictor/protocol';
+import { type Agent, createAgent, formatInterval, type LogHub, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
+import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
+import type { CaProviderFactory } from '@lictor/pki/internal';
+import { API_VERSION, LictorError } from '@lictor/protocol/internal';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
 import { measureDisk } from './doctor/disk-usage.ts';
 import { startSurveys } from './doctor/index.ts';
@@ -12,7 +11,7 @@ import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
 import type { NodeRole, RoleDeps, ServerTiming } from './role/role.ts';
 import type { ServiceNotifier } from './service-manager/notifier.ts';
-import { type ResolvedConfig, resolveConfig } from './settings/resolve-config.ts';
+import { resolveConfig, type ResolvedConfig } from './settings/resolve-config.ts';
 import type { SettingsSource } from './settings/source.ts';
 import { REAL_SYSTEM, type SystemAdapters } from './system-adapters.ts';
 
@@ -38,7 +37,7 @@ export interface ProcessAgentOptions {
   readonly logs: LogHub;
   /** The logger for the agent's own lines, usually `logs.logger('agent')`. */
   readonly logger: Logger;
-  /** Loads files and flags again. It must pass its argument on as `fetched` of the `LoadRequest`. @throws ConfigError */
+  /** Loads files and flags again. It must pass its argument on as `fetched` of the `LoadRequest`. @throws InputError */
   readonly loadConfig: (fetched?: FetchedLayer) => RuntimeConfig;
   /** Is called after each reload with the configuration that is now in force. */
   readonly onReload: (config: RuntimeConfig) => void;
@@ -71,7 +70,7 @@ interface Startup extends ResolvedConfig {
   readonly onStop: ListenerDeps['onStop'];
 }
 
-/** Starts an agent in this process. After a failure it stops the parts that it has started. @throws LictorError, ConfigError */
+/** Starts an agent in this process. After a failure it stops the parts that it has started. @throws LictorError, InputError */
 export async function startProcessAgent(options: ProcessAgentOptions): Promise<ProcessAgent> {
   const steps: (() => Promise<void> | void)[] = [];
   const stop = async (): Promise<void> => {

@@ -1,9 +1,8 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { deriveHostNodeId } from '@lictor/config/internal';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
+import { deriveHostNodeId, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startEmbeddedAgent } from './embedded.ts';
 import { loadAgentConfig } from './load-config.ts';

@@ -1,9 +1,8 @@
+import type { Clock } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import type { Transport as GossipTransport } from '@lictor/gossip';
-import type { Clock } from '@lictor/protocol';
 import type { DiskUsage } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
-import type { RaftStorage } from '@lictor/server';
-import type { MemoryGauge, RouteTo } from '@lictor/server/internal';
+import type { MemoryGauge, RaftStorage, RouteTo } from '@lictor/server/internal';
 
 /** The clock, the network links and the disks that an agent uses. Tests replace them to inject faults. */
 export interface SystemAdapters {

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { CONSUL_FILE_NAME, CONSUL_FOLDERS, type ConsulFile, parseConsulFiles, replaceStoredRows } from '@lictor/client-agent/internal';
-import { ConfigError } from '@lictor/config';
-import { schema } from '@lictor/protocol';
+import { InputError, schema } from '@lictor/protocol/internal';
 
 // Consul reads every file in its folders, and ends at some that it does not know. So in a `data_dir` of Consul, Lictor keeps all its files
 // in a subfolder, and only ever reads Consul's. The node can then go back to Consul, and a server's Raft log is never opened.
@@ -23,7 +22,7 @@ const MEMBERS = 'serf/local.snapshot';
 const CONSUL_RAFT = ['raft/raft.db', 'raft/wal', 'raft/peers.info'];
 const LICTOR_RAFT = ['raft/cluster.json', 'raft/log'];
 
-/** The folder of Lictor's files: `data_dir` itself, or its subfolder when it is Consul's. @throws ConfigError */
+/** The folder of Lictor's files: `data_dir` itself, or its subfolder when it is Consul's. @throws InputError */
 export function ownFolderOf(dataDir: string): string {
   return explaining(dataDir, () => isConsuls(dataDir)) ? join(dataDir, OWN_FOLDER) : usedFolderOf(dataDir);
 }
@@ -38,7 +37,7 @@ export function usedFolderOf(dataDir: string): string {
  * Takes over the node's ID, keys, tokens and registrations from Consul's files: at the first start, and again when Consul has run since.
  * Removing Consul's files changes nothing.
  * @returns what the operator should know
- * @throws ConfigError
+ * @throws InputError
  */
 export function takeOver(dataDir: string): readonly string[] {
   const own = ownFolderOf(dataDir);
@@ -109,6 +108,6 @@ function explaining<T>(dataDir: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    throw new ConfigError(`data_dir ${JSON.stringify(dataDir)} cannot be used: ${messageOf(error)}`, { key: 'data_dir' }, { cause: error });
+    throw new InputError(`data_dir ${JSON.stringify(dataDir)} cannot be used: ${messageOf(error)}`, { key: 'data_dir' }, { cause: error });
   }
 }

@@ -1,4 +1,4 @@
-import type { FieldTags, JsonRule, SchemaField, SchemaType } from '@lictor/protocol/schema';
+import type { FieldTags, JsonRule, SchemaField, SchemaType } from '@lictor/protocol/internal';
 
 type ObjectType = SchemaType & { readonly kind: 'object' };
 

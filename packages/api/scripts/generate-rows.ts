@@ -3,8 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flatInstance, healthCheck, node, nodeService } from '@lictor/protocol/internal';
-import { typeOf } from '@lictor/protocol/schema';
+import { flatInstance, healthCheck, node, nodeService, typeOf } from '@lictor/protocol/internal';
 import { EncoderSource } from './encoder-source.ts';
 
 const FILE = join(import.meta.dirname, '../src/http/serializers/rows.ts');

@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { type Metrics, seededRandom, silentLogger, silentMetrics } from '@lictor/base';
 import { canMoveSockets, THREAD_CALM_MS, THREAD_SAMPLE_MS } from '@lictor/base/system';
-import { FakeClock, FakeThreads, seededRandom } from '@lictor/base/testing';
+import { FakeClock, FakeThreads } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { type Metrics, silentLogger, silentMetrics } from '@lictor/protocol';
 import * as dnsPacket from 'dns-packet';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SharedDns } from './dns/threads/shared-dns.ts';

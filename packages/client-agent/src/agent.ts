@@ -12,26 +12,27 @@ import type {
   TokenRights,
   TrafficMeters,
   UserEvents,
-} from '@lictor/api';
-import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config';
-import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+} from '@lictor/api/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
+import type { Secret, ServerRpc } from '@lictor/protocol/internal';
 import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
-import { type SyncOutcome, Syncer } from './anti-entropy/syncer.ts';
+import { Syncer, type SyncOutcome } from './anti-entropy/syncer.ts';
 import { Cache } from './cache/index.ts';
-import { CheckManager, type CheckTlsMaterial, CheckTls, CriticalServiceReaper } from './checks/index.ts';
+import { CheckManager, CheckTls, type CheckTlsMaterial, CriticalServiceReaper } from './checks/index.ts';
 import { CoordinateSender } from './coordinates/coordinate-sender.ts';
 import { AgentUserEvents } from './events/events.ts';
 import { LeafManager } from './leaf/manager.ts';
 import { checkDefinitions, Lifecycle } from './lifecycle/reload.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
+import { AgentMembership } from './membership/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';
 import { TapFollower } from './observed-traffic/tap-follower.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/source.ts';
 import { startJobProgram } from './remote-exec/program.ts';
 import { RemoteExec } from './remote-exec/remote-exec.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
-import { AgentMembership } from './membership/index.ts';
 
 export interface AgentDeps {
   /** Carries calls to the servers: to one in the same process, or over the network. */
@@ -46,7 +47,7 @@ export interface AgentDeps {
   readonly metrics: Metrics;
   /** The version in node metadata and member tags, such as `1.21.0`. */
   readonly version: string;
-  /** Loads the configuration from flags and files again. @throws ConfigError */
+  /** Loads the configuration from flags and files again. @throws InputError */
   readonly loadConfig: () => RuntimeConfig;
   /** Is called when a reload begins, with a promise that settles when it ends. Default: none. */
   readonly onReloading?: (ended: Promise<void>) => void;

@@ -1,4 +1,4 @@
-import { ConfigError } from './config-error.ts';
+import { InputError } from '@lictor/protocol/internal';
 import type { ConfigFormat, ConfigText } from './source/index.ts';
 
 /** The file system for loading configuration. Errors contain the cause alone (`no such file or directory`). */
@@ -7,7 +7,7 @@ export interface ConfigFiles {
   isDirectory(path: string): boolean;
   /** The names in a folder. @throws ConfigFileError */
   list(path: string): readonly string[];
-  /** Reads a text in any common encoding. @throws ConfigFileError, ConfigError */
+  /** Reads a text in any common encoding. @throws ConfigFileError, InputError */
   read(path: string): string;
 }
 
@@ -20,13 +20,13 @@ export interface FoundFiles {
   readonly warnings: readonly string[];
 }
 
-/** Reads files, and the files of folders in lexical order without their subfolders. @throws ConfigError */
+/** Reads files, and the files of folders in lexical order without their subfolders. @throws InputError */
 export function readConfigFiles(files: ConfigFiles, paths: readonly string[], format: ConfigFormat | undefined): FoundFiles {
   const warnings: string[] = [];
   const texts = paths.flatMap((path): ConfigText[] => {
     if (!open(path, () => files.isDirectory(path))) {
       if (format === undefined && formatOf(path) === undefined) {
-        throw new ConfigError('unknown extension: it must be .hcl or .json, or -config-format must be set', { file: path });
+        throw new InputError('unknown extension: it must be .hcl or .json, or -config-format must be set', { file: path });
       }
       return [readText(files, path, format)];
     }
@@ -53,7 +53,7 @@ function readText(files: ConfigFiles, path: string, format: ConfigFormat | undef
     return { name: path, format: format ?? formatOf(path) ?? 'hcl', text: files.read(path) };
   } catch (error) {
     if (!(error instanceof ConfigFileError)) throw error;
-    throw new ConfigError(`cannot be read: ${error.message}`, { file: path }, { cause: error });
+    throw new InputError(`cannot be read: ${error.message}`, { file: path }, { cause: error });
   }
 }
 
@@ -62,7 +62,7 @@ function open<T>(path: string, action: () => T): T {
     return action();
   } catch (error) {
     if (!(error instanceof ConfigFileError)) throw error;
-    throw new ConfigError(`cannot be opened: ${error.message}`, { file: path }, { cause: error });
+    throw new InputError(`cannot be opened: ${error.message}`, { file: path }, { cause: error });
   }
 }
 

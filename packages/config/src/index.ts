@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 import '@lictor/protocol/internal/check-node';
 
-export { ConfigError } from './config-error.ts';
+export { InputError as ConfigError } from '@lictor/protocol/internal';
 export { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from './load.ts';
 export { resolveNodeId } from './node-id.ts';
 export type {

@@ -1,6 +1,6 @@
+import { InputError } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from './config-error.ts';
 import { ALL_OPTIONS } from './options/index.ts';
 import { loadTexts } from './testing/environment.ts';
 
@@ -14,14 +14,14 @@ function loads(name: string, content: string): boolean {
     return true;
   } catch (error) {
     // Users would see any other error as a stack trace.
-    if (!(error instanceof ConfigError)) throw new Error(`not a ConfigError for ${JSON.stringify(content)}`, { cause: error });
+    if (!(error instanceof InputError)) throw new Error(`not a InputError for ${JSON.stringify(content)}`, { cause: error });
     expect(error.message).not.toBe('');
     return false;
   }
 }
 
 describe('invalid configuration files', () => {
-  it('lead to a ConfigError for any text', () => {
+  it('lead to a InputError for any text', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 200 }), fc.constantFrom('/a.hcl', '/a.json'), (content, name) => {
         expect(() => loads(name, content)).not.toThrow();
@@ -30,7 +30,7 @@ describe('invalid configuration files', () => {
     );
   });
 
-  it('lead to a ConfigError for a valid file with a part cut, doubled or replaced', () => {
+  it('lead to a InputError for a valid file with a part cut, doubled or replaced', () => {
     const position = fc.integer({ min: 0, max: SEED_TEXT.length });
     const mutation = fc.tuple(position, position, fc.constantFrom('', '{', ']', '"', ',', 'null', '-1', '[[]]', '__proto__', ' 0'));
     fc.assert(
@@ -42,7 +42,7 @@ describe('invalid configuration files', () => {
     );
   });
 
-  it('lead to a ConfigError for any JSON value of any option, and never change Object.prototype', () => {
+  it('lead to a InputError for any JSON value of any option, and never change Object.prototype', () => {
     const key = fc.constantFrom(...ALL_OPTIONS.map((option) => option.key));
     fc.assert(
       fc.property(key, fc.jsonValue({ maxDepth: 3 }), (path, value) => {

@@ -1,13 +1,13 @@
+import { InputError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from './config-error.ts';
 import { loadConfig, NOTHING_REQUESTED } from './load.ts';
 import { loadTexts, LOOPBACK, PRIVATE, testEnvironment } from './testing/environment.ts';
 
-function failure(action: () => unknown): ConfigError {
+function failure(action: () => unknown): InputError {
   try {
     action();
   } catch (error) {
-    if (error instanceof ConfigError) return error;
+    if (error instanceof InputError) return error;
     throw error;
   }
   throw new Error('nothing was thrown');

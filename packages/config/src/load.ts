@@ -1,17 +1,13 @@
-import type { InputPlace } from '@lictor/protocol';
-import { joinInputErrors } from '@lictor/protocol/internal';
+import { InputError, type InputPlace, joinInputErrors } from '@lictor/protocol/internal';
+import { disableInvalidFederation } from './build/federation.ts';
 import { type BuildEnvironment, buildRuntime } from './build/runtime.ts';
 import { validateRuntime } from './build/validate.ts';
+import { type ConfigFiles, readConfigFiles } from './files.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
 import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
-import type { TlsCheckContext } from './tls/load.ts';
-import { disableInvalidFederation } from './build/federation.ts';
-import { ConfigError } from './config-error.ts';
-import { type ConfigFiles, readConfigFiles } from './files.ts';
 import {
   type ConfigText,
   defaultSource,
-  translateOldNames,
   type FlagValues,
   MergedSources,
   mergeRaw,
@@ -21,7 +17,9 @@ import {
   type RawConfig,
   RawReader,
   readFlags,
+  translateOldNames,
 } from './source/index.ts';
+import type { TlsCheckContext } from './tls/load.ts';
 
 /** The configuration flags of the command line. */
 export interface LoadRequest {
@@ -46,18 +44,18 @@ export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
   readonly files: ConfigFiles;
   /** The names of the CA providers that the program passes to its agent, which `connect.ca_provider` may then select. Default: none. */
   readonly caProviderNames?: readonly string[];
-  /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws ConfigError */
+  /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws InputError */
   readonly checkTls?: (config: RuntimeConfig, context: TlsCheckContext) => readonly string[];
   /** Checks parts of the configuration that another package interprets, such as watches. Default: no check. @returns the warnings */
   readonly inspect?: (config: RuntimeConfig, placeOf: (block: object) => InputPlace | undefined) => readonly string[];
-  /** Checks what an agent needs to start in addition to a valid configuration. @throws ConfigError */
+  /** Checks what an agent needs to start in addition to a valid configuration. @throws InputError */
   readonly checkStart?: (config: RuntimeConfig) => void;
 }
 
 /**
  * Merges all sources in their order (defaults, -dev overlay, fetched settings, list flags, files, other flags, -hcl), then builds and validates the
  * configuration. The node ID is the configured one; `resolveNodeId` replaces an empty one.
- * @throws ConfigError naming file, line and key
+ * @throws InputError naming file, line and key
  */
 export function loadConfig(request: LoadRequest, environment: LoadEnvironment): RuntimeConfig {
   const origins = new Origins();
@@ -72,8 +70,8 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
     environment.checkStart?.(config);
     return deepFreeze({ ...config, warnings: [...new Set(warnings)], optionSources: new MergedSources(values, written) });
   } catch (error) {
-    const place = error instanceof ConfigError && error.file === '' ? origins.placeOf(error.key) : undefined;
-    throw error instanceof ConfigError && place !== undefined ? error.at(place) : error;
+    const place = error instanceof InputError && error.file === '' ? origins.placeOf(error.key) : undefined;
+    throw error instanceof InputError && place !== undefined ? error.at(place) : error;
   }
 }
 
@@ -95,7 +93,7 @@ function readSources(
   const flags = readFlags(request.flags);
   const found = readConfigFiles(environment.files, request.configPaths, format);
   const warnings = [...flags.warnings, ...found.warnings];
-  const problems: ConfigError[] = [];
+  const problems: InputError[] = [];
   const written: RawConfig[] = [];
   const parse = (text: ConfigText): RawConfig => {
     try {
@@ -105,7 +103,7 @@ function readSources(
       warnings.push(...parsed.warnings, ...current.warnings);
       return current.values;
     } catch (error) {
-      if (!(error instanceof ConfigError)) throw error;
+      if (!(error instanceof InputError)) throw error;
       problems.push(error);
       return new Map();
     }
@@ -126,7 +124,7 @@ function readSources(
 function readFormat(written: string): 'hcl' | 'json' | undefined {
   if (written === '') return undefined;
   if (written === 'hcl' || written === 'json') return written;
-  throw new ConfigError("config: -config-format must be either 'hcl' or 'json'");
+  throw new InputError("config: -config-format must be either 'hcl' or 'json'");
 }
 
 function deepFreeze<T>(value: T): T {

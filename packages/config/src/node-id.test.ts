@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resolveNodeId } from './node-id.ts';
 

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { ALL_OPTIONS, type Option } from './options/index.ts';
 import { findIgnoredKeys, mergeReloaded } from './reloadable.ts';

@@ -1,3 +1,4 @@
+import type { LogLevel } from '@lictor/base';
 import type { CaPlugin } from '@lictor/pki/internal';
 import type { TlsFiles, TlsParameters } from '@lictor/pki/tls';
 import type {
@@ -5,12 +6,11 @@ import type {
   AutopilotFields,
   CaConfigurationRequest,
   CheckDefinition,
-  LogLevel,
   RaftTiming,
+  RequestLimits,
   Secret,
   ServiceDefinition,
-} from '@lictor/protocol';
-import type { RequestLimits } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import type { SnapshotsConfig } from './snapshots-config.ts';
 
 /** An address to listen on: a host and port, or a Unix socket. The `user` and `group` of a socket are names or numbers. */

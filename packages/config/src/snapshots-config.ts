@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /** The schedule by which the leader takes snapshots. */
 export interface SnapshotsConfig {

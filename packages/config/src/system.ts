@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { systemClock } from '@lictor/base/system';
 import { decodeInputText } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
-import { type ConfigFiles, ConfigFileError } from './files.ts';
+import { ConfigFileError, type ConfigFiles } from './files.ts';
 import type { LoadEnvironment } from './load.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
 import { checkAgentTls } from './tls/load.ts';

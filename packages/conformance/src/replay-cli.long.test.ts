@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
 import { TestProcess } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CLI_DEVIATIONS, readRecordedCommands, replayCli } from './replay-cli.ts';
 import { describeVerdict } from './replay/describe.ts';
 import { judge, readDeviations } from './replay/deviations.ts';
-import { CLI_DEVIATIONS, readRecordedCommands, replayCli } from './replay-cli.ts';
 
 /** The bundle is what users install. */
 const BUNDLE = fileURLToPath(new URL('../../cli/dist/bundle/lictor.cjs', import.meta.url));

@@ -1,13 +1,13 @@
 import { fileURLToPath } from 'node:url';
-import { afterEach, describe, expect, it } from 'vitest';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
 import { TestProcess } from '@lictor/test-kit';
+import { afterEach, describe, expect, it } from 'vitest';
+import { DNS_DEVIATIONS, readRecordedQueries, RECORDED_DNS, replayDns } from './replay-dns.ts';
+import { HTTP_ACL_DEVIATIONS, HTTP_DEVIATIONS, HTTP_GROUPS, RECORDED_HTTP, RECORDED_HTTP_ACL, replayHttp } from './replay-http.ts';
 import { describeVerdict } from './replay/describe.ts';
 import { judge, readDeviations } from './replay/deviations.ts';
 import { exchange } from './replay/exchange.ts';
 import { readRecorded } from './replay/recorded.ts';
-import { DNS_DEVIATIONS, readRecordedQueries, RECORDED_DNS, replayDns } from './replay-dns.ts';
-import { HTTP_ACL_DEVIATIONS, HTTP_DEVIATIONS, HTTP_GROUPS, RECORDED_HTTP, RECORDED_HTTP_ACL, replayHttp } from './replay-http.ts';
 
 const MAIN = fileURLToPath(new URL('../../cli/src/main.ts', import.meta.url));
 const PORTS = ['http', 'dns', 'grpc', 'grpc-tls', 'server', 'serf-lan', 'serf-wan'] as const;

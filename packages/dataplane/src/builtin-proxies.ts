@@ -1,6 +1,5 @@
-import { joinHostPort, messageOf, parseHostPort } from '@lictor/base';
+import { joinHostPort, messageOf, parseHostPort, silentMetrics } from '@lictor/base';
 import { servePages } from '@lictor/base/system';
-import { silentMetrics } from '@lictor/protocol';
 import type { SelectedProxy } from '@lictor/protocol/internal';
 import { createSnapshotControlPlane, NodeProxy, ProxyThreads, type Registrations } from '@lictor/proxy/internal';
 import { controlPlaneAt } from './control-plane.ts';

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { controlPlaneAt } from './control-plane.ts';
 import type { ServerClient } from './server-client.ts';

@@ -1,8 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import { messageOf } from '@lictor/base';
 import { withInstance } from '@lictor/mesh/internal';
-import type { Secret } from '@lictor/protocol';
-import { applyChange, type ProxySnapshot } from '@lictor/protocol/internal';
+import { applyChange, type ProxySnapshot, type Secret } from '@lictor/protocol/internal';
 import type { SnapshotControlPlane } from '@lictor/proxy/internal';
 import { type ServerClient, statusOf } from './server-client.ts';
 import type { ServerLink } from './server-link.ts';

@@ -1,4 +1,5 @@
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { runDataplane } from './dataplane.ts';
 import type { DataplaneHost, EnvoyLauncher } from './host.ts';

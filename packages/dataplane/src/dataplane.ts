@@ -1,8 +1,7 @@
 import { once } from 'node:events';
-import { LogHub } from '@lictor/client-agent';
-import { MetricsRegistry } from '@lictor/client-agent/internal';
-import { LictorError } from '@lictor/protocol';
-import type { BootstrapOptions } from '@lictor/xds';
+import { LogHub, MetricsRegistry } from '@lictor/client-agent/internal';
+import { LictorError } from '@lictor/protocol/internal';
+import type { BootstrapOptions } from '@lictor/xds/internal';
 import type { DataplaneDeps, Proxies } from './deps.ts';
 import { startDnsProxy } from './dns.ts';
 import type { DataplaneHost, EnvoyLauncher } from './host.ts';

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { DataplaneSettings } from './settings.ts';
 
 export interface DataplaneDeps {

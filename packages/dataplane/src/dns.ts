@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { DnsServer } from '@lictor/api';
-import { createSplitDnsHandler } from '@lictor/api/internal';
+import { createSplitDnsHandler, DnsServer } from '@lictor/api/internal';
 import { messageOf } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { DataplaneDeps } from './deps.ts';
 import type { ServerClient } from './server-client.ts';
 import type { ServerLink } from './server-link.ts';

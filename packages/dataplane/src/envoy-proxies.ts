@@ -1,7 +1,7 @@
 import { servePages } from '@lictor/base/system';
 import { representedBy } from '@lictor/mesh/internal';
 import type { SelectedProxy } from '@lictor/protocol/internal';
-import { type BootstrapOptions, buildBootstrap } from '@lictor/xds';
+import { type BootstrapOptions, buildBootstrap } from '@lictor/xds/internal';
 import type { DataplaneDeps, Proxies } from './deps.ts';
 import { callEnvoyAdmin, endEnvoy, envoyOptions, fetchBootstrapOptions, shutDownEnvoy } from './envoy.ts';
 import type { DataplaneHost, EnvoyLauncher, RunningEnvoy } from './host.ts';

@@ -1,7 +1,6 @@
 import { status } from '@grpc/grpc-js';
-import { doneWithin, type HostPort, joinHostPort, messageOf } from '@lictor/base';
-import { type Clock, sleep } from '@lictor/protocol';
-import type { BootstrapOptions } from '@lictor/xds';
+import { type Clock, doneWithin, type HostPort, joinHostPort, messageOf, sleep } from '@lictor/base';
+import type { BootstrapOptions } from '@lictor/xds/internal';
 import type { DataplaneDeps } from './deps.ts';
 import type { DataplaneHost, RunningEnvoy } from './host.ts';
 import { readPage } from './pages.ts';

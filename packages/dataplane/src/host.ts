@@ -1,5 +1,5 @@
+import type { Clock, Random } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
-import type { Clock, Random } from '@lictor/protocol';
 
 /** The environment that the embedding program gives a dataplane. */
 export interface DataplaneHost {

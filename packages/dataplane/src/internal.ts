@@ -1,2 +1,4 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { isLocalXdsAddress } from './settings.ts';
+export { runDataplane } from './dataplane.ts';
+export type { EnvoyLauncher } from './host.ts';
+export { type DataplaneSettings, DEFAULT_DATAPLANE_SETTINGS, isLocalXdsAddress } from './settings.ts';

@@ -1,6 +1,6 @@
-import { parseHostPort } from '@lictor/base';
+import { parseHostPort, sleep } from '@lictor/base';
 import { type Page, servePages, Unavailable } from '@lictor/base/system';
-import { LictorError, sleep } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { DataplaneDeps } from './deps.ts';
 import { probePages } from './probes.ts';
 

@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { TlsOptions } from 'node:tls';
-import { messageOf } from '@lictor/base';
+import { messageOf, type Timer } from '@lictor/base';
 import { type MetricsRegistry, type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal';
-import type { Timer } from '@lictor/protocol';
-import type { BootstrapOptions } from '@lictor/xds';
-import { statsdServersOf } from '@lictor/xds/internal';
+import { type BootstrapOptions, statsdServersOf } from '@lictor/xds/internal';
 import type { DataplaneDeps } from './deps.ts';
 import { readPage } from './pages.ts';
 

@@ -3,11 +3,11 @@ import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
+import { type Clock, isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
 import { type Page, Unavailable } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
-import { type Clock, decode, LictorError, schema } from '@lictor/protocol';
-import { decodeMessage, encodeMessage } from '@lictor/xds';
+import { decode, LictorError, schema } from '@lictor/protocol/internal';
+import { decodeMessage, encodeMessage } from '@lictor/xds/internal';
 import { statusOf, toBuffer } from './server-client.ts';
 
 const { integer, list, object, oneOf, optional, record, string } = schema;

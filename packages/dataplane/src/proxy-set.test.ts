@@ -1,7 +1,7 @@
 import { EventEmitter, on } from 'node:events';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import type { SelectedProxy } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ProxySet } from './proxy-set.ts';
 import type { ServerClient } from './server-client.ts';

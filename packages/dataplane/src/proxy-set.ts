@@ -1,6 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { type Backoff, backoffMs } from '@lictor/base';
-import { sleep, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, sleep, type Timer } from '@lictor/base';
 import type { ProxyServiceRequest, SelectedProxy } from '@lictor/protocol/internal';
 import type { DataplaneDeps } from './deps.ts';
 import { Retries } from './retries.ts';

@@ -1,5 +1,4 @@
-import { backoffMs, messageOf } from '@lictor/base';
-import { sleep } from '@lictor/protocol';
+import { backoffMs, messageOf, sleep } from '@lictor/base';
 import type { DataplaneDeps } from './deps.ts';
 
 const MIN_PAUSE_MS = 100;

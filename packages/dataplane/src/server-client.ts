@@ -1,12 +1,16 @@
 import { statSync } from 'node:fs';
 import * as grpc from '@grpc/grpc-js';
-import { joinHostPort, messageOf } from '@lictor/base';
+import { type Clock, joinHostPort, messageOf } from '@lictor/base';
 import { Trust } from '@lictor/pki/internal';
 import { encodeCertificates, loadCas, loadTlsFiles, readCertificates } from '@lictor/pki/tls';
-import { type Clock, NO_TOKEN } from '@lictor/protocol';
-import { PROXY_SERVICE, type ProxyServiceMethod, type ProxyServiceRequest, type ProxyServiceResponses } from '@lictor/protocol/internal';
-import { decodeMessage, encodeMessage, type ProtoMessage } from '@lictor/xds';
-import type { MessagePair } from '@lictor/xds/internal';
+import {
+  NO_TOKEN,
+  PROXY_SERVICE,
+  type ProxyServiceMethod,
+  type ProxyServiceRequest,
+  type ProxyServiceResponses,
+} from '@lictor/protocol/internal';
+import { decodeMessage, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds/internal';
 import type { DataplaneSettings } from './settings.ts';
 
 /** The path of each method that a dataplane calls. A key is the name of the method's messages without `Request` or `Response`. */

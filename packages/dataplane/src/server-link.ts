@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { status } from '@grpc/grpc-js';
 import { type Backoff, longestBackoffMs, messageOf } from '@lictor/base';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { DataplaneDeps } from './deps.ts';
 import { Retries } from './retries.ts';
 import { isDropped, ServerClient, statusOf } from './server-client.ts';

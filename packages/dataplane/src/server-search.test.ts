@@ -1,5 +1,5 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Retries } from './retries.ts';
 import type { ServerClient } from './server-client.ts';

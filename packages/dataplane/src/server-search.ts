@@ -1,8 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { doneWithin, shuffled } from '@lictor/base';
+import { doneWithin, shuffled, sleep } from '@lictor/base';
 import { outputOf } from '@lictor/base/system';
-import { sleep } from '@lictor/protocol';
 import type { DataplaneDeps } from './deps.ts';
 import type { Retries } from './retries.ts';
 import type { ServerClient } from './server-client.ts';

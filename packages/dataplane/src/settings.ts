@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { type LogLevel, NO_TOKEN, type Secret } from '@lictor/protocol';
+import type { LogLevel } from '@lictor/base';
+import { NO_TOKEN, type Secret } from '@lictor/protocol/internal';
 
 /** The settings of a dataplane. Each has the name and the meaning of a flag of `lictor dataplane`. */
 export interface DataplaneSettings {

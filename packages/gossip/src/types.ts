@@ -1,6 +1,6 @@
-import type { Member } from '@lictor/protocol';
+import type { Member } from '@lictor/protocol/internal';
 
-export type { Member, MemberStatus } from '@lictor/protocol';
+export type { Member, MemberStatus } from '@lictor/protocol/internal';
 
 export type MembershipEvent =
   | { readonly type: 'join' | 'leave' | 'failed' | 'update'; readonly member: Member }

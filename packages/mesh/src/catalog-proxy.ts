@@ -1,5 +1,4 @@
-import { LictorError, type Node, type NodeService, type NodeServices } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { isSameName, LictorError, type Node, type NodeService, type NodeServices } from '@lictor/protocol/internal';
 
 /** A proxy on a node without an agent. */
 export interface CatalogProxy {

@@ -1,4 +1,4 @@
-import type { HealthCheck, NodeService } from '@lictor/protocol';
+import type { HealthCheck, NodeService } from '@lictor/protocol/internal';
 
 export const LIVENESS_CHECK_ID = 'serfHealth';
 export const NODE_MAINTENANCE_ID = '_node_maintenance';

@@ -1,4 +1,4 @@
-import type { FiredEvent } from '@lictor/protocol';
+import type { FiredEvent } from '@lictor/protocol/internal';
 
 /** The index without events. It is not 0, on which a query cannot block: a client that waits for the first event would poll in a loop. */
 const NO_EVENTS_INDEX = 1n;

@@ -16,7 +16,7 @@ import {
   string,
   tag,
   unknown,
-} from '@lictor/protocol/schema';
+} from '@lictor/protocol/internal';
 
 /** The building blocks of the schemas of config entries. The helpers below describe how a field appears in an entry's JSON. */
 export { always as kept, boolean, duration, float, integer, nanoseconds, object, port, string };

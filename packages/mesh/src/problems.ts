@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** Limits for metadata. Lengths are in bytes. */
 export const META_MAX_PAIRS = 64;

@@ -72,6 +72,15 @@ export class LictorError extends Error {
   }
 }
 
+/** The callee does not have the method, usually because it runs an earlier release. Its code stays the one that those releases send. */
+export class UnknownMethodError extends LictorError {
+  static readonly PREFIX = 'unknown RPC method: ';
+
+  constructor(method: string) {
+    super('invalid-argument', UnknownMethodError.PREFIX + method);
+  }
+}
+
 /** Checks an invariant, also in production. A failure is a bug in Lictor. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new LictorError('internal', `assertion failed: ${message}`);

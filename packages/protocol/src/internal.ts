@@ -1,239 +1,35 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export type { AutoConfigReply, AutoConfigRequest, AutoConfigSettings } from './rpc/auto-config-contract.ts';
 export { type CertificateLife, expiresSoon, secondsLeft } from './api/certificate-life.ts';
-export { createSidecarLookup } from './api/sidecars.ts';
-export {
-  ACL_ACCESSES,
-  ACL_DOWN_POLICIES,
-  ACL_RESOURCES,
-  aclAuthMethod,
-  aclBindingRule,
-  aclImportRequest,
-  aclLoginRequest,
-  aclObservation,
-  aclPolicy,
-  aclRole,
-  aclTemplateVariables,
-  aclToken,
-  aclTokenRequest,
-  type AllowedUpstream,
-  type DeniedSnapshot,
-  type StrictService,
-  ANONYMOUS_ACCESSOR_ID,
-  ANONYMOUS_SECRET_ID,
-  autopilotConfiguration,
-  autopilotConfigurationRequest,
-  caConfiguration,
-  caConfigurationRequest,
-  caLifetimes,
-  caRoot,
-  caRoots,
-  type CatalogOverview,
-  chainOverrides,
-  configEntry,
-  connectAuthorizeRequest,
-  connectProxyConfig,
-  coordinateUpdateRequest,
-  DEFAULT_AUTOPILOT,
-  DEFAULT_NAMESPACE,
-  deregisterRequest,
-  EDGE_KINDS,
-  type BackendSettings,
-  type BackendTls,
-  type EdgeBackend,
-  type EdgeCertificate,
-  type EdgeCertificateSource,
-  type EdgeConfig,
-  type EdgeFilters,
-  type EdgeKind,
-  type EdgeListener,
-  edgeReport,
-  type EdgeReport,
-  type EdgeRedirect,
-  type EdgeRule,
-  type EdgeSnapshot,
-  type EdgeTlsParameters,
-  type EdgeUpstream,
-  type EdgeVirtualHost,
-  exportedServiceSni,
-  exposeConfig,
-  type ExternalDestination,
-  firedEvent,
-  flatInstance,
-  type GatewayAddress,
-  type GatewayExport,
-  type GatewaySnapshot,
-  type GatewayTarget,
-  GLOBAL_MANAGEMENT_POLICY_ID,
-  GLOBAL_READ_ONLY_POLICY_ID,
-  healthCheck,
-  type HealthCounts,
-  type InboundSnapshot,
-  intention,
-  intentionJwtRequirement,
-  intentionPermission,
-  intentionRequest,
-  type InterceptedAddresses,
-  type InterceptedPort,
-  isPeerName,
-  issuedCert,
-  keyringRequest,
-  kvEntry,
-  kvWrite,
-  type ListedService,
-  type MeshEndpoint,
-  meshGatewayConfig,
-  type MeshLocality,
-  MIN_TOKEN_TTL_MS,
-  NAME_PREFIX_MATCH,
-  node,
-  nodeCoordinate,
-  type NodeInfo,
-  nodeService,
-  oidcAuthUrlRequest,
-  oidcCallbackRequest,
-  PEERING_STATES,
-  peeringEstablishRequest,
-  peeringServerName,
-  peeringTokenRequest,
-  preparedQueryDefinition,
-  type ProxyRejection,
-  missedBetween,
-  type ProxyReport,
-  type ProxySnapshot,
-  type ProxySnapshotChange,
-  type ProxySnapshotRequest,
-  proxySnapshotRequest,
-  type ProxyStream,
-  type ProxyTapOrder,
-  raftIndex,
-  registerCheck,
-  registerRequest,
-  registerService,
-  serviceAddress,
-  type ScheduleStatus,
-  scheduleStatus,
-  type ServiceSummary,
-  type DeclaredUpstream,
-  type GraphedService,
-  type ServiceTopology,
-  session,
-  sessionCreateRequest,
-  type SidecarSnapshot,
-  type TapOrder,
-  type TappedCall,
-  type TapQuery,
-  type TapReport,
-  type TerminatedService,
-  TOPOLOGY_KINDS,
-  type TopologyKind,
-  type TopologyNeighbour,
-  type TrafficQuery,
-  type TrafficReport,
-  trafficReport,
-  transparentProxyConfig,
-  TXN_CATALOG_VERBS,
-  TXN_KV_VERBS,
-  type UiEvent,
-  type UiSettings,
-  upstream,
-  upstreamId,
-  type UpstreamName,
-  type UpstreamSnapshot,
-  weights,
-} from './api/index.ts';
-export {
-  type AgentSurvey,
-  type AgentVitals,
-  agentVitals,
-  type DeniedUpstream,
-  describeDiskFault,
-  type DiskUsage,
-  type Excerpt,
-  MAX_FINDINGS,
-  type MemoryUsage,
-  type ServerVitals,
-  type StoppedProxy,
-  type SurveyAnswer,
-  type UnusedEntry,
-} from './api/doctor-facts.ts';
+export * from './api/doctor-facts.ts';
+export type { DoctorCheck, DoctorFinding, DoctorReport } from './api/doctor.ts';
+export * from './api/index.ts';
+export * from './api/proxy-service.ts';
 export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
-export {
-  PROXY_SERVICE,
-  type ProxyServiceMethod,
-  type ProxyServiceRequest,
-  proxyServiceRequests,
-  type ProxyServiceResponses,
-  type SelectedProxy,
-} from './api/proxy-service.ts';
+export { createSidecarLookup } from './api/sidecars.ts';
 export { closestTo } from './encoding/closest.ts';
-export { adviseDuration, explainDuration } from './encoding/duration.ts';
+export { adviseDuration, explainDuration, formatDuration, parseDuration } from './encoding/duration.ts';
 export { foldKey } from './encoding/fold-key.ts';
 export { RepeatedValues } from './encoding/hcl/document.ts';
-export type { InputDocument } from './encoding/hcl/index.ts';
+export { type HclDocument, type InputDocument, parseHcl } from './encoding/hcl/index.ts';
 export { HTTP_TOKEN } from './encoding/http-token.ts';
-export { joinInputErrors } from './encoding/input-error.ts';
+export { InputError, type InputPlace, joinInputErrors } from './encoding/input-error.ts';
 export { type InputFormat, parseInput, parseInputJson, parseTolerantInput } from './encoding/input-text.ts';
 export { jsonInteger } from './encoding/json-integer.ts';
 export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
 export { decodeInputText, decodeText, TextEncodingError } from './encoding/text.ts';
 export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
-export { assert } from './errors.ts';
-export {
-  EXEC_EVENT,
-  EXEC_KEYS,
-  type ExecEvent,
-  type ExecJob,
-  type ExecReport,
-  execEvent,
-  execFolder,
-  execJob,
-  parseExecKey,
-} from './remote-exec.ts';
+export { assert, ERROR_CODES, type ErrorCode, LictorError, UnknownMethodError } from './errors.ts';
+export { hostOfMember, isServerMember, type Member, type MemberStatus, portOfMember } from './member.ts';
+export { DEV_RAFT_TIMING, raftTiming, type RaftTiming } from './raft-timing.ts';
+export * from './remote-exec.ts';
 export { NO_RESOURCE_API } from './resource-api.ts';
-export { hostOfMember, isServerMember, portOfMember } from './member.ts';
-export {
-  type AclRule,
-  type AclTokenFilter,
-  type AddressOwner,
-  type CatalogFilter,
-  type IdempotentMethod,
-  type InternalContract,
-  isRetryElsewhere,
-  isRetryLater,
-  type JsonText,
-  type ManualIpsReply,
-  mayRepeat,
-  type MethodRules,
-  METHODS,
-  pauseAfterRefusalsMs,
-  pauseBeforeRetry,
-  REQUEST_LIMIT_MODES,
-  type RequestLimits,
-  retryElsewhere,
-  retryLater,
-  WRITE_ADMISSION,
-  WRITE_OVERHEAD_BYTES,
-  type Permission,
-  type RaftConfiguration,
-  type ReadMethod,
-  type ReadReply,
-  type Subscriber,
-  type Subscription,
-  type Validity,
-  type RequiredAccess,
-  type ResolvedServiceConfig,
-  RetryBudget,
-  type RetryBudgetOptions,
-  rulesOf,
-  type ServiceInstance,
-  type ServiceQuery,
-  type Usage,
-  type WaitLimits,
-  waitTimeMs,
-  type WriteMethod,
-  type WriteReply,
-} from './rpc/index.ts';
+export type { AutoConfigReply, AutoConfigRequest, AutoConfigSettings } from './rpc/auto-config-contract.ts';
 export type { ConfigEntryHash, ConfigEntryId, ConfigReplicationStatus } from './rpc/federation-contract.ts';
+export * from './rpc/index.ts';
+export { METHOD_KINDS } from './rpc/methods.ts';
+export * from './schema/index.ts';
+export * as schema from './schema/index.ts';
 export { locateFaults, withHint } from './schema/locate-faults.ts';
+export { NO_TOKEN, Secret } from './secret.ts';
 export { foldName, isSameName } from './service-name.ts';
+export { API_VERSION, LICTOR_VERSION } from './version.ts';

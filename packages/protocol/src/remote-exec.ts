@@ -6,8 +6,7 @@
  *    is a heartbeat.
  * 3. The session locks all these keys, so they are deleted when it ends, and no agent can write another one after that.
  */
-import type { Immutable, Infer } from './schema/index.ts';
-import { integer, list, object, string } from './schema/index.ts';
+import { type Immutable, type Infer, integer, list, object, string } from './schema/index.ts';
 
 export const EXEC_EVENT = '_rexec';
 

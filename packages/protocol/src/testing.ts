@@ -1,12 +1,4 @@
 // The implementations of the ports that a test controls, and TCP ports that no other test uses.
-export {
-  FakeClock,
-  freePort,
-  freePortRange,
-  freePorts,
-  type LogLine,
-  MemoryLogger,
-  SteadyClock,
-  seededRandom,
-  VirtualTime,
-} from '@lictor/base/testing';
+export { FakeClock, freePortRange, freePorts, type LogLine, MemoryLogger, SteadyClock, VirtualTime } from '@lictor/base/testing';
+export { freePort } from '@lictor/base/system';
+export { seededRandom } from '@lictor/base';

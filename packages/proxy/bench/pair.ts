@@ -7,12 +7,11 @@
  * Roles of the child processes are given by LICTOR_BENCH_ROLE. `LICTOR_BENCH_TARGET=port` measures an existing upstream port
  * instead, such as that of a real Consul's pair in front of the same echo service.
  */
-import { fork, type ChildProcess } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { freePort } from '@lictor/protocol/testing';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { freePort, systemClock, systemRandom } from '@lictor/base/system';
 import { createProxy } from '../src/index.ts';
 import { createAuthority } from '../src/testing/authority.ts';
 import { FakeMesh } from '../src/testing/fake-control-plane.ts';

@@ -1,5 +1,5 @@
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { ReadOriginalDestination } from '@lictor/base/system';
-import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
 import type { Counters } from '@lictor/traffic/internal';
 import type { ProxyConfig } from './config/types.ts';
 import type { ControlPlane, SelfRegistration } from './control-plane/control-plane.ts';

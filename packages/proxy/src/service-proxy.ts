@@ -1,12 +1,11 @@
-import { toError } from '@lictor/base';
-import type { Timer } from '@lictor/protocol';
+import { type Timer, toError } from '@lictor/base';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { diffConfig } from './config/diff.ts';
 import type { ProxyConfig } from './config/types.ts';
 import { watch } from './control-plane/watch.ts';
+import { ExposedPaths } from './expose/exposed-paths.ts';
 import { GatewayHost } from './gateway/gateway-host.ts';
 import type { HostedProxyDeps, ProxyOptions } from './options.ts';
-import { ExposedPaths } from './expose/exposed-paths.ts';
 import { InboundListeners } from './runtime/inbound-listeners.ts';
 import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamListeners } from './runtime/upstream-listeners.ts';

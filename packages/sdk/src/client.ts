@@ -1,5 +1,6 @@
-import { type Clock, Secret } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import type { Clock } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { Secret } from '@lictor/protocol/internal';
 import { DEFAULT_ADDRESS, parseAddress } from './address.ts';
 import { AclApi } from './endpoints/acl.ts';
 import { AgentApi } from './endpoints/agent.ts';

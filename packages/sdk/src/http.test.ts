@@ -1,7 +1,7 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
+import { json, type Responder, startServer, type TestServer } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type ClientConfig, createClient, type LictorClient } from './client.ts';
-import { json, type Responder, startServer, type TestServer } from '@lictor/test-kit';
 
 let server: TestServer;
 let client: LictorClient;

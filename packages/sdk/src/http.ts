@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Readable } from 'node:stream';
-import type { Clock, Secret } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import type { Secret } from '@lictor/protocol/internal';
 import type { Address } from './address.ts';
 import { ApiError, TransportError } from './errors.ts';
 import { parseJson, stringifyJson } from './json.ts';

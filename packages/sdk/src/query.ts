@@ -1,4 +1,4 @@
-import type { Consistency, Secret } from '@lictor/protocol';
+import type { Consistency, Secret } from '@lictor/protocol/internal';
 
 /** The options of every read. An endpoint ignores those that it does not support. */
 export interface QueryOptions {

@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 import { type ClientConfig, LictorClient, resolveClientConfig } from './client.ts';
 import { HttpClient, type HttpClientConfig } from './http.ts';
 import type { Transport } from './transport.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
+import { systemClock } from '@lictor/base/system';
 import { MACHINE_TRUST, type OutgoingTlsOptions, Trust } from '@lictor/pki/internal';
 import { encodeCertificates, loadCas, type Pair, readCertificates, readPair, readTlsFile, TlsFileError } from '@lictor/pki/tls';
-import { systemClock } from '@lictor/protocol/system';
 import { ConfigurationError } from './errors.ts';
 
 /** The options for HTTPS. A PEM string takes precedence over a file, and a file over a directory. */

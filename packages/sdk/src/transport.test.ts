@@ -1,12 +1,12 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
-import { createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
+import { startServer, type TestServer } from '@lictor/test-kit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parseAddress } from './address.ts';
 import { createClient } from './client.ts';
 import { ConfigurationError } from './errors.ts';
-import { startServer, type TestServer } from '@lictor/test-kit';
 import { createTransport, type HttpRequest, type Method, type Transport } from './transport.ts';
 
 const open: { close(): Promise<unknown> }[] = [];

@@ -1,4 +1,5 @@
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { ApiError, TransportError } from './errors.ts';
 import { type Answer, parseQueryMeta, type QueryOptions } from './query.ts';

@@ -1,8 +1,8 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { createServer, createServerConfig, type Server } from '../src/index.ts';
 
 /** `node --conditions=lictor-source packages/server/scripts/bench.ts`: figures of one server without its HTTP face. */

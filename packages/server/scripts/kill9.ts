@@ -1,7 +1,7 @@
-import { systemRandom } from '@lictor/protocol/system';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemRandom } from '@lictor/base/system';
 import { killRound } from '../src/testing/kill9.ts';
 
 /** `node --conditions=lictor-source packages/server/scripts/kill9.ts [rounds]`: exit status 1 when an acknowledged write is lost. */

@@ -1,10 +1,11 @@
-import { Secret, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
-import { credentials } from '@grpc/grpc-js';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { createServerRpcService, ServerRpcClient, RpcListener } from '../src/server-rpc/index.ts';
+import { credentials } from '@grpc/grpc-js';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { Secret } from '@lictor/protocol/internal';
+import { createServerRpcService, RpcListener, ServerRpcClient } from '../src/server-rpc/index.ts';
 import { RpcTls } from '../src/tls/index.ts';
 import { createAgentCa, EVERYTHING_VERIFIED } from '../src/tls/testing/certificates.ts';
 

@@ -3,11 +3,9 @@
 //   npx node --expose-gc --conditions=lictor-source packages/server/scripts/traffic-bench.ts
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
-import { SliceQueue } from '@lictor/base/system';
+import { SliceQueue, systemClock } from '@lictor/base/system';
 import { allowAll } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import { type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
+import { decode, type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
 import { listTraffic } from '../src/observed-traffic/list.ts';
 import { TrafficStore } from '../src/observed-traffic/store.ts';
 import { HOUR_MS, MINUTE_MS, RETENTION_MS } from '../src/observed-traffic/window.ts';

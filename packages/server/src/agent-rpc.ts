@@ -1,17 +1,15 @@
 import * as grpc from '@grpc/grpc-js';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import {
+  type AutoConfigReply,
+  type AutoConfigRequest,
   type CallOptions,
-  type Clock,
   LictorError,
-  type Logger,
-  type Metrics,
-  type Random,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
   type Secret,
-} from '@lictor/protocol';
-import type { AutoConfigReply, AutoConfigRequest } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import type { RemoteCalls } from './forward/forwarder.ts';
 import { AGENT_CALLS, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient } from './server-rpc/index.ts';
 import { AgentTls, enrollTls, loadRpcTlsFiles, type RpcTlsConfig, type RpcTlsMaterial } from './tls/index.ts';

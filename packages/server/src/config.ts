@@ -1,5 +1,4 @@
-import { API_VERSION, raftTiming } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
+import { API_VERSION, DEFAULT_AUTOPILOT, raftTiming } from '@lictor/protocol/internal';
 import type { ClusterConfig } from './cluster/config.ts';
 import type { RaftConsensusConfig } from './consensus/index.ts';
 import { FEATURE_LEVEL } from './fsm/features.ts';

@@ -1,5 +1,6 @@
-import { type QueryOptions, type RpcReply, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import type { QueryOptions, RpcReply } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createAgentCalls } from './agent-rpc.ts';

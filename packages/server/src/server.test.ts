@@ -1,5 +1,5 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createServerConfig } from './config.ts';
 import { createServer } from './server.ts';

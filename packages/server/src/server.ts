@@ -1,8 +1,15 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import type { CaProviderFactory } from '@lictor/pki';
-import { type Clock, LictorError, type Logger, type Metrics, NO_TOKEN, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
-import type { DiskUsage, RequestLimits, ServerVitals } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import type { CaProviderFactory } from '@lictor/pki/internal';
+import {
+  type DiskUsage,
+  LictorError,
+  NO_TOKEN,
+  type RequestLimits,
+  type Secret,
+  type ServerRpc,
+  type ServerVitals,
+} from '@lictor/protocol/internal';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';

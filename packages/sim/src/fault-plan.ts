@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { LinkConditions } from './network/links.ts';
 
 /** The kinds and rates of faults in one simulation, drawn from its seed. Different mistakes show under different faults. */

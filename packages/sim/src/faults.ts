@@ -1,14 +1,13 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Random, randomInteger } from '@lictor/base';
+import { pick } from './clients/world.ts';
 import { type Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import type { Machine } from './cluster/machine.ts';
 import type { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
-import { pick } from './clients/world.ts';
 import { DISK_FAULTS } from './disk/disk-deps.ts';
+import type { FaultPlan } from './fault-plan.ts';
 import type { Links } from './network/links.ts';
 import type { Scheduler } from './time/scheduler.ts';
-import type { FaultPlan } from './fault-plan.ts';
 
 export interface FaultDeps {
   readonly cluster: Cluster;

@@ -1,5 +1,4 @@
-import type { Random } from '@lictor/protocol';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
+import { type Random, silentLogger, silentMetrics } from '@lictor/base';
 import { COMMAND_HANDLERS, encodeCommand, encodeSnapshot, Fsm, StateStore } from '@lictor/server/internal';
 import { KEYS } from './clients/kv-client.ts';
 import type { ServerProcess } from './cluster/process.ts';

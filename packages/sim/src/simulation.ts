@@ -1,9 +1,7 @@
 import './time/crypto.ts';
-import { toError } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
-import { Caller, type PendingCall } from './clients/caller.ts';
+import { type Random, seededRandom, toError } from '@lictor/base';
 import { CaClient } from './clients/ca-client.ts';
+import { Caller, type PendingCall } from './clients/caller.ts';
 import { ClientAgent } from './clients/client-agent.ts';
 import { KEYS, KvClient } from './clients/kv-client.ts';
 import { LockClient, registerClientNode } from './clients/lock-client.ts';
@@ -13,17 +11,17 @@ import { CALL_MS, type ClientWorld, type Counts } from './clients/world.ts';
 import { Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
-import { Faults } from './faults.ts';
 import { ConvergencePhase } from './convergence-phase.ts';
+import { drawFaultPlan, type FaultPlan } from './fault-plan.ts';
+import { Faults } from './faults.ts';
 import { Links } from './network/links.ts';
 import { rpcAddressOf, type VirtualNetwork } from './network/virtual-network.ts';
 import { Observers } from './observers/observers.ts';
 import { Restores } from './restores.ts';
-import { Scheduler } from './time/scheduler.ts';
 import { virtualTurns } from './time/event-loop.ts';
+import { Scheduler } from './time/scheduler.ts';
 import { Trace } from './time/trace.ts';
 import { Violation } from './violation.ts';
-import { drawFaultPlan, type FaultPlan } from './fault-plan.ts';
 
 export interface SimulationOptions {
   readonly seed: number;

@@ -1,19 +1,20 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { type Counter, type Counters, OWN_COUNTERS } from './counters/counter.ts';
 export { CounterTable, type TableMemory } from './counters/counter-table.ts';
+export { type Counter, type Counters, OWN_COUNTERS } from './counters/counter.ts';
+export { MISDIRECTED } from './edge/handler.ts';
 export { createEdgeHandler } from './edge/index.ts';
-export { type Caller, type Dial, type HttpPool, RequestNotes } from './http/exchange.ts';
+export * from './http/exchange.ts';
 export { type HeaderLimit, MAX_HEADER_BYTES } from './http/header-limits.ts';
-export { DISCARD, failureReply } from './http/local-reply.ts';
+export { getHeader, type HeaderList, removeHeader, setHeader } from './http/headers.ts';
+export { DISCARD, failureReply, type LocalReply, replyLocally, stack } from './http/local-reply.ts';
 export { ORIGINAL_PATH } from './http/read-request.ts';
 export { compileVariable, truncated, type Variable, type VariableContext, type VariableSource } from './http/variables.ts';
 export { createHttp1Pool } from './http1/index.ts';
-export { createHttp2Pool, serveHttp2 } from './http2/index.ts';
+export { createHttp2Pool, serveHttp, serveHttp2 } from './http2/index.ts';
 export { authenticate, type AuthenticatedPeer, qualifiedNameOf, reauthenticate } from './identity/authenticate.ts';
 export { type Credentials, CredentialStore } from './identity/credentials.ts';
 export { parseTlsSettings } from './identity/mesh-tls.ts';
 export { forwardClientCert, GuardedExchange, InboundRules, InboundSettings, stripInternalHeaders } from './inbound/index.ts';
-export { MISDIRECTED } from './edge/handler.ts';
 export type { ClusterName } from './outbound/cluster.ts';
 export { dialApplication, type DialDone, formatAddress } from './outbound/dial-application.ts';
 export { type CancelDial, type Dialed, type Dialer, unavailable } from './outbound/dial-cluster.ts';

@@ -1,6 +1,5 @@
 import { runToEnd, type Steps } from '@lictor/base';
-import type { ServiceKind } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ProxySnapshot, ServiceKind } from '@lictor/protocol/internal';
 import { applyExtensions } from './extensions/apply.ts';
 import type { EnvoyEnvironment } from './extensions/context.ts';
 import { addTrafficLoggers, type TrafficLog } from './observed-traffic/loggers.ts';

@@ -1,6 +1,5 @@
-import { runToEnd } from '@lictor/base';
+import { runToEnd, seededRandom } from '@lictor/base';
 import type { MeshEndpoint, ProxySnapshot } from '@lictor/protocol/internal';
-import { seededRandom } from '@lictor/protocol/testing';
 import { TEST_SEED } from '@lictor/test-kit';
 import { expect, it } from 'vitest';
 import { ResourceEncoder } from './ads/index.ts';

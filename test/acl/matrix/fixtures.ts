@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { CANARY } from '../../../packages/server/src/testing/canary-state.ts';
-import { CANARY_BINDING, CANARY_METHOD } from '../../../packages/server/src/testing/guarded-server.ts';
+import { CANARY, CANARY_BINDING, CANARY_METHOD } from '@lictor/server/internal/testing';
 
 export { CANARY, CANARY_BINDING, CANARY_METHOD };
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { type Need, rulesWith, rulesWithout } from '@lictor/server/internal/testing';
 import { expect } from 'vitest';
-import { type Need, rulesWith, rulesWithout } from '../../../packages/server/src/testing/needed-rules.ts';
 import { CANARY, type Manage } from './fixtures.ts';
 import type { Trial } from './trial.ts';
 

@@ -1,5 +1,5 @@
-import type { RouteName } from '../../../packages/api/src/http/routes.ts';
-import type { Need } from '../../../packages/server/src/testing/needed-rules.ts';
+import type { RouteName } from '@lictor/api/internal/testing';
+import type { Need } from '@lictor/server/internal/testing';
 import type { Fixture } from './fixtures.ts';
 
 /** One request to a route, and the permissions that it needs. */

@@ -1,4 +1,4 @@
-import type { DoctorReport } from '../../../packages/protocol/src/index.ts';
+import type { DoctorReport } from '@lictor/protocol/internal';
 import type { ClusterServer } from '../../cluster/support/server.ts';
 
 /** Returns the status and the body of an answer as one line. */

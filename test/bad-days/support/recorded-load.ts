@@ -1,6 +1,6 @@
+import { seededRandom } from '@lictor/base';
+import { checkHistory, explainFailure } from '@lictor/conformance';
 import { expect } from 'vitest';
-import { checkHistory, explainFailure } from '../../../packages/conformance/src/linearizability/index.ts';
-import { seededRandom } from '../../../packages/base/src/testing/index.ts';
 import { HistoryLoad } from '../../cluster/support/load.ts';
 import type { ClusterServer } from '../../cluster/support/server.ts';
 

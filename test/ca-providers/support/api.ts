@@ -1,6 +1,6 @@
+import { splitPemBundle, TrustBundle, verifyPeer } from '@lictor/pki/internal';
+import type { CaConfiguration, CaRoot, CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { expect } from 'vitest';
-import { splitPemBundle, TrustBundle, verifyPeer } from '../../../packages/pki/src/index.ts';
-import type { CaConfiguration, CaRoot, CaRoots, IssuedCert } from '../../../packages/protocol/src/index.ts';
 import { until } from '../../support/process.ts';
 
 let services = 0;

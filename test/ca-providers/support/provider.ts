@@ -1,20 +1,20 @@
 import { tmpdir } from 'node:os';
-import { onTestFinished } from 'vitest';
-import { createCaProviders } from '../../../packages/agent/src/role/ca-providers.ts';
-import type { Clock, Logger } from '../../../packages/base/src/index.ts';
-import { systemRandom } from '../../../packages/base/src/system/index.ts';
-import { FakeClock, MemoryLogger } from '../../../packages/base/src/testing/index.ts';
+import { createCaProviders } from '@lictor/agent/internal/testing';
+import type { Clock, Logger } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import {
   type CaProvider,
   createCaProvider,
   createCsr,
   generatePrivateKey,
-  type ParsedCertificate,
   parseCertificate,
   parseCsr,
+  type ParsedCertificate,
   type SpiffeId,
-} from '../../../packages/pki/src/index.ts';
-import { TEST_CLUSTER_ID } from '../../../packages/pki/src/testing/index.ts';
+} from '@lictor/pki/internal';
+import { TEST_CLUSTER_ID } from '@lictor/pki/testing';
+import { onTestFinished } from 'vitest';
 
 export const WEB: SpiffeId = {
   kind: 'service',

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createCertificateChain, Program } from '../../../packages/test-kit/src/index.ts';
+import { createCertificateChain, Program } from '@lictor/test-kit';
 import { freePorts, missingPrograms, ROOT, until } from '../../support/process.ts';
 import { blockWith } from './page.ts';
 

@@ -1,4 +1,4 @@
-import { type Random, randomInteger } from '../../../packages/protocol/src/index.ts';
+import { type Random, randomInteger } from '@lictor/base';
 import type { TestCluster } from './cluster.ts';
 import { type ClusterNetwork, isolate } from './network.ts';
 import type { ClusterServer } from './server.ts';

@@ -1,6 +1,6 @@
 import { Agent, request } from 'node:http';
-import { type Random, randomInteger } from '../../../packages/protocol/src/index.ts';
-import type { CallResult, Call, Operation, Outcome } from '../../../packages/conformance/src/linearizability/index.ts';
+import { type Random, randomInteger } from '@lictor/base';
+import type { Call, CallResult, Operation, Outcome } from '@lictor/conformance';
 import type { ClusterServer } from './server.ts';
 
 export interface LoadOptions {

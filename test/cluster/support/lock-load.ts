@@ -1,5 +1,5 @@
-import { type Random, randomInteger } from '../../../packages/protocol/src/index.ts';
-import type { LockHold } from '../../../packages/conformance/src/linearizability/index.ts';
+import { type Random, randomInteger } from '@lictor/base';
+import type { LockHold } from '@lictor/conformance';
 import type { ClusterServer } from './server.ts';
 
 const DEADLINE_MS = 1000;

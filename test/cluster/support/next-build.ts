@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { API_VERSION } from '../../../packages/protocol/src/index.ts';
+import { API_VERSION } from '@lictor/protocol/internal';
 import { ROOT } from '../../support/process.ts';
 
 const PACKAGE = join(ROOT, 'packages/cli');

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { systemClock } from '../../../packages/base/src/system/index.ts';
-import { Link, Links } from '../../../packages/testing/src/cluster/faults/links.ts';
-import { RelayedConnection } from '../../../packages/testing/src/cluster/faults/relayed-connection.ts';
+import { systemClock } from '@lictor/base/system';
+import { Link, Links, RelayedConnection } from '@lictor/testing/internal/testing';
 import { freePorts } from '../../support/process.ts';
 import { ownerOf } from './connection-owner.ts';
 import { DatagramRelay } from './datagram-relay.ts';

@@ -2,8 +2,8 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ProxyReport } from '../../../packages/protocol/src/index.ts';
-import { Program } from '../../../packages/test-kit/src/index.ts';
+import type { ProxyReport } from '@lictor/protocol/internal';
+import { Program } from '@lictor/test-kit';
 import { freePorts, LICTOR, run, until } from '../../support/process.ts';
 
 /** A dataplane knows one port for all servers, so they differ in their addresses. Only Linux has these without configuration. */

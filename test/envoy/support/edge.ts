@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { send } from '../../../packages/proxy/src/testing/callee.ts';
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { send } from '@lictor/proxy/internal/testing';
 import { ask } from '../../traffic/support/apps.ts';
 import type { TestMesh } from '../../traffic/support/mesh.ts';
 

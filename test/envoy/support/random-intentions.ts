@@ -1,6 +1,6 @@
+import { intentionPrecedence } from '@lictor/mesh/internal';
+import { decode, intention } from '@lictor/protocol/internal';
 import fc from 'fast-check';
-import { intentionPrecedence } from '../../../packages/mesh/src/index.ts';
-import { decode, intention } from '../../../packages/protocol/src/index.ts';
 
 /** `a.b` and `aXb` show a dot that is not escaped, `web` and `web-2` a missing anchor. */
 export const CALLERS = ['web', 'WEB', 'web-2', 'we', 'a.b', 'aXb', 'other'];

@@ -1,6 +1,7 @@
 import { createServer, type Http2Server } from 'node:http2';
-import type { HostCertificate } from '../../../packages/proxy/src/testing/host-certificate.ts';
-import { decodeMessage, encodeMessage, RESOURCE_TYPES, typed, typeUrlOf } from '../../../packages/xds/src/proto/index.ts';
+import type { HostCertificate } from '@lictor/proxy/internal/testing';
+import { decodeMessage, encodeMessage, RESOURCE_TYPES } from '@lictor/xds/internal';
+import { typed, typeUrlOf } from '@lictor/xds/internal/testing';
 
 /** A gRPC message has a flag and its length in front. */
 const PREFIX_BYTES = 5;

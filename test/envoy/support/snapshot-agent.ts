@@ -1,10 +1,9 @@
 import { join } from 'node:path';
-import { loadAgentConfig, startProcessAgent } from '../../../packages/agent/src/index.ts';
-import { systemClock } from '../../../packages/base/src/system/index.ts';
-import { LogHub } from '../../../packages/client-agent/src/index.ts';
-import { NOTHING_REQUESTED, systemLoadEnvironment } from '../../../packages/config/src/index.ts';
-import { NO_TOKEN } from '../../../packages/protocol/src/index.ts';
-import type { ProxySnapshot } from '../../../packages/protocol/src/internal.ts';
+import { loadAgentConfig, startProcessAgent } from '@lictor/agent/internal';
+import { systemClock } from '@lictor/base/system';
+import { LogHub } from '@lictor/client-agent/internal';
+import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { NO_TOKEN, type ProxySnapshot } from '@lictor/protocol/internal';
 import type { TestAgent } from '../../support/agent.ts';
 import { freePorts } from '../../support/process.ts';
 

@@ -1,4 +1,4 @@
-import type { Resources } from '../../../packages/xds/src/index.ts';
+import type { Resources } from '@lictor/xds/internal';
 
 interface Reference {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { appendFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
+import { TEST_SEED } from '@lictor/test-kit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { TEST_SEED } from '../../../packages/test-kit/src/volume.ts';
 
 /**
  * Replaces fast-check in all tests (see vitest.config.ts in the root). Properties get the seed of the run, and a failure names the command that

@@ -5,13 +5,21 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { KubeApi } from '../../../packages/kubernetes/src/api/kube-api.ts';
-import { NAMESPACES, NODES, type Pod, PODS, SERVICE_ACCOUNTS, SERVICES } from '../../../packages/kubernetes/src/api/resources.ts';
-import { admitPod } from '../../../packages/kubernetes/src/inject/pod.ts';
-import { runningAt, serviceWith } from '../../../packages/kubernetes/src/testing/pods.ts';
-import { settingsWith } from '../../../packages/kubernetes/src/testing/settings.ts';
-import { type LictorClient, watch } from '../../../packages/sdk/src/index.ts';
-import { readProcessStats } from '../../../packages/test-kit/src/index.ts';
+import {
+  admitPod,
+  type KubeApi,
+  NAMESPACES,
+  NODES,
+  type Pod,
+  PODS,
+  runningAt,
+  SERVICE_ACCOUNTS,
+  SERVICES,
+  serviceWith,
+  settingsWith,
+} from '@lictor/kubernetes/internal/testing';
+import { type LictorClient, watch } from '@lictor/sdk';
+import { readProcessStats } from '@lictor/test-kit';
 import { startRelease } from '../support/release.ts';
 
 const PODS_PER_NODE = 40;

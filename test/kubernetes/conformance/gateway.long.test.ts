@@ -2,9 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { IS_DEEP } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { IS_DEEP } from '../../../packages/test-kit/src/index.ts';
 import { missingPrograms } from '../../support/process.ts';
 import { canRunNodes, KubernetesCluster } from '../support/cluster.ts';
 import { buildSuite } from './build-suite.ts';

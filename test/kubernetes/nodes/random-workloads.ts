@@ -1,5 +1,4 @@
-import { randomInteger } from '../../../packages/base/src/index.ts';
-import { seededRandom } from '../../../packages/base/src/testing/index.ts';
+import { randomInteger, seededRandom } from '@lictor/base';
 import { type Listener, type Manifest, pod, service } from './manifests.ts';
 
 /** A port of a Service, or one of a pod, which is dialled at its IP. */

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
+import { IS_DEEP, TEST_SEED } from '@lictor/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { IS_DEEP, TEST_SEED } from '../../../packages/test-kit/src/index.ts';
 import { BIN } from '../../support/control-plane.ts';
 import { LICTOR } from '../../support/process.ts';
 import { canRunNodes, IMAGE, KubernetesCluster } from '../support/cluster.ts';

@@ -1,11 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connectToKubernetes } from '../../../packages/kubernetes/src/api/client.ts';
-import type { KubeApi } from '../../../packages/kubernetes/src/api/kube-api.ts';
-import { NAMESPACES, SECRETS, SERVICE_ACCOUNTS } from '../../../packages/kubernetes/src/api/resources.ts';
-import { namesOf } from '../../../packages/kubernetes/src/common/names.ts';
-import { settingsWith } from '../../../packages/kubernetes/src/testing/settings.ts';
-import { createClient } from '../../../packages/sdk/src/index.ts';
+import { connectToKubernetes } from '@lictor/kubernetes';
+import { type KubeApi, namesOf, NAMESPACES, SECRETS, SERVICE_ACCOUNTS, settingsWith } from '@lictor/kubernetes/internal/testing';
+import { createClient } from '@lictor/sdk';
 import { BIN, ControlPlane } from '../../support/control-plane.ts';
 import { freePorts, LICTOR, run, TestProcess, until } from '../../support/process.ts';
 import { CHART } from './chart.ts';

@@ -1,14 +1,10 @@
 import { join } from 'node:path';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { MemoryLogger } from '@lictor/base/testing';
+import { connectToKubernetes } from '@lictor/kubernetes';
+import { contextUntil, type ControllerContext, EVENTS, type KubeApi, NAMESPACES, settingsWith } from '@lictor/kubernetes/internal/testing';
+import { type LocalCluster, startCluster } from '@lictor/testing/cluster';
 import { afterAll, beforeAll, onTestFinished } from 'vitest';
-import { systemClock, systemRandom } from '../../../packages/base/src/system/index.ts';
-import { MemoryLogger } from '../../../packages/base/src/testing/index.ts';
-import { connectToKubernetes } from '../../../packages/kubernetes/src/api/client.ts';
-import type { KubeApi } from '../../../packages/kubernetes/src/api/kube-api.ts';
-import { EVENTS, NAMESPACES } from '../../../packages/kubernetes/src/api/resources.ts';
-import type { ControllerContext } from '../../../packages/kubernetes/src/common/context.ts';
-import { contextUntil } from '../../../packages/kubernetes/src/controller.ts';
-import { settingsWith } from '../../../packages/kubernetes/src/testing/settings.ts';
-import { type LocalCluster, startCluster } from '../../../packages/testing/src/cluster/index.ts';
 import { ControlPlane } from '../../support/control-plane.ts';
 
 export { hasKubernetes } from '../../support/control-plane.ts';

@@ -1,6 +1,7 @@
-import { isObject } from '../../../packages/base/src/index.ts';
-import { COMPATIBILITY_VERSIONS, settingsSchema } from '../../../packages/kubernetes/src/common/settings.ts';
-import { schema } from '../../../packages/protocol/src/index.ts';
+import { isObject } from '@lictor/base';
+import { settingsSchema } from '@lictor/kubernetes';
+import { COMPATIBILITY_VERSIONS } from '@lictor/kubernetes/internal/testing';
+import { schema } from '@lictor/protocol/internal';
 
 // This file derives values.schema.json from the defaults in values.yaml and from the controller's settings.
 

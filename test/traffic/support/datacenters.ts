@@ -1,4 +1,4 @@
-import { createTestCa, TEST_CLUSTER_ID, type TestCaOptions } from '../../../packages/pki/src/testing/index.ts';
+import { createTestCa, TEST_CLUSTER_ID, type TestCaOptions } from '@lictor/pki/testing';
 import { until } from '../../support/process.ts';
 import { type ProxyKind, TestMesh } from './mesh.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import type { ObservedTraffic } from '../../../packages/protocol/src/index.ts';
-import { findEnvoy } from '../../../packages/test-kit/src/index.ts';
+import type { ObservedTraffic } from '@lictor/protocol/internal';
+import { findEnvoy } from '@lictor/test-kit';
 import { TestAgent } from '../../support/agent.ts';
 import { freePorts, type TestProcess, until } from '../../support/process.ts';
 import { createEchoApp } from './apps.ts';

@@ -2,8 +2,8 @@
 // Measures how fast Chromium opens, pans and zooms the topology of 500 services and 3,000 edges. It needs the built command.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { EdgeReport, ObservedTraffic } from '@lictor/protocol/internal';
 import type { Page } from 'playwright-core';
-import type { EdgeReport, ObservedTraffic } from '../../../packages/protocol/src/index.ts';
 import { TestAgent } from '../../support/agent.ts';
 import { until } from '../../support/process.ts';
 import { launch } from '../support/browser.ts';

@@ -2,7 +2,7 @@
 import { Agent, createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { delimiter, dirname } from 'node:path';
-import type { HealthCheck, ObservedTraffic } from '../../../packages/protocol/src/index.ts';
+import type { HealthCheck, ObservedTraffic } from '@lictor/protocol/internal';
 import { TestAgent } from '../../support/agent.ts';
 import { type Finished, freePorts, LICTOR, run, until } from '../../support/process.ts';
 import { configEntries, instancesOf, type PlannedInstance, roundOfCalls, TCP_SERVICES, UPSTREAMS } from './plan.ts';

@@ -1,5 +1,5 @@
 import { delimiter, dirname } from 'node:path';
-import { startServer, type TestServer } from '../../../packages/test-kit/src/index.ts';
+import { startServer, type TestServer } from '@lictor/test-kit';
 import { TestCluster } from '../../cluster/support/cluster.ts';
 import type { ClusterServer } from '../../cluster/support/server.ts';
 import { type Finished, freePorts, LICTOR, run, TestProcess, until } from '../../support/process.ts';

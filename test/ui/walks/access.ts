@@ -1,7 +1,7 @@
+import { systemClock } from '@lictor/base/system';
+import type { AclPolicy, AclRole, AclToken } from '@lictor/protocol/internal';
+import { OpenIdProvider } from '@lictor/server/internal/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../../packages/base/src/system/index.ts';
-import type { AclPolicy, AclRole, AclToken } from '../../../packages/protocol/src/index.ts';
-import { OpenIdProvider } from '../../../packages/server/src/auth-methods/testing/openid.ts';
 import { Tab } from '../support/browser.ts';
 import { browser, mesh, tab } from '../support/walk.ts';
 

@@ -1,5 +1,5 @@
+import type { AclToken } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { AclToken } from '../../../packages/protocol/src/index.ts';
 import { TestAgent } from '../../support/agent.ts';
 import { Tab } from '../support/browser.ts';
 import { browser, mesh, tab } from '../support/walk.ts';

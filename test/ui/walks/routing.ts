@@ -1,5 +1,5 @@
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ConfigEntry } from '../../../packages/protocol/src/index.ts';
 import { mesh, tab } from '../support/walk.ts';
 
 const card = (name: string) => tab.main.getByRole('group', { name, exact: true });

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startEmbeddedAgent } from '@lictor/agent/internal';
+import { freePorts } from '@lictor/base/testing';
+import { Program, until } from '@lictor/test-kit';
+import { agentConfig } from '@lictor/testing/internal/testing';
 import { expect, onTestFinished } from 'vitest';
-import { startEmbeddedAgent } from '../../../packages/agent/src/index.ts';
-import { freePorts } from '../../../packages/base/src/testing/index.ts';
-import { Program, until } from '../../../packages/test-kit/src/index.ts';
-import { agentConfig } from '../../../packages/testing/src/cluster/agent-config.ts';
 import { Doctor, Machine } from '../../doctor/support.ts';
 
 /** Runs `lictor doctor` in a cluster whose server runs an earlier program: through a client agent of today, and through that server. */

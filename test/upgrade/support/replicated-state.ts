@@ -1,6 +1,5 @@
-import { systemClock } from '../../../packages/base/src/system/index.ts';
-import { readArchive } from '../../../packages/server/src/fsm/snapshot/archive.ts';
-import { decodeSnapshotNow } from '../../../packages/server/src/testing/store.ts';
+import { systemClock } from '@lictor/base/system';
+import { decodeSnapshotNow, readArchive } from '@lictor/server/internal/testing';
 import type { ClusterServer } from '../../cluster/support/server.ts';
 import { until } from '../../support/process.ts';
 

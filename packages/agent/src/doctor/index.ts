@@ -1,5 +1,5 @@
 import { shareCalls } from '@lictor/base';
-import type { Agent } from '@lictor/client-agent';
+import type { Agent } from '@lictor/client-agent/internal';
 import type { AgentSurvey } from '@lictor/protocol/internal';
 import { answerSurveys, type SurveyDeps, type SurveyPool, surveyPool } from './survey.ts';
 import { createVitalsReader, type VitalsDeps } from './vitals.ts';

@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
-import type { HttpsIdentity } from '@lictor/api';
+import type { HttpsIdentity } from '@lictor/api/internal';
 import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Agent } from '@lictor/client-agent';
+import type { Agent } from '@lictor/client-agent/internal';
 import { loadTlsFiles, readCertificates, type TlsMaterial } from '@lictor/pki/tls';
 import type { AgentVitals, CertificateLife } from '@lictor/protocol/internal';
 

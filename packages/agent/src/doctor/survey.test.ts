@@ -1,6 +1,7 @@
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import type { QueryRequest, ReceivedQuery } from '@lictor/gossip';
-import { type Member, silentLogger } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import type { Member } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { answerSurveys, MAX_ASKED_AGAIN, type SurveyPool, surveyPool } from './survey.ts';
 import type { Readings } from './vitals.ts';

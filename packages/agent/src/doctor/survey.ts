@@ -1,7 +1,6 @@
 import { type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
 import type { GossipPool, QueryResponse } from '@lictor/gossip';
-import { schema } from '@lictor/protocol';
-import { type AgentSurvey, type AgentVitals, agentVitals, isServerMember, type SurveyAnswer } from '@lictor/protocol/internal';
+import { type AgentSurvey, type AgentVitals, agentVitals, isServerMember, schema, type SurveyAnswer } from '@lictor/protocol/internal';
 import type { Readings } from './vitals.ts';
 
 // Agents ask each other for their vitals by a gossip query, which needs neither a leader nor a way to their HTTP ports.

@@ -1,9 +1,8 @@
-import type { HttpsIdentity } from '@lictor/api';
+import type { HttpsIdentity } from '@lictor/api/internal';
 import { type Clock, doneWithin, isObject, shareCalls } from '@lictor/base';
-import type { Agent } from '@lictor/client-agent';
+import type { Agent } from '@lictor/client-agent/internal';
 import { probesItsService } from '@lictor/mesh/internal';
-import { LICTOR_VERSION } from '@lictor/protocol';
-import type { AgentVitals, DiskUsage, ServerVitals } from '@lictor/protocol/internal';
+import { type AgentVitals, type DiskUsage, LICTOR_VERSION, type ServerVitals } from '@lictor/protocol/internal';
 import { OwnCertificates } from './own-certificates.ts';
 
 export interface VitalsDeps {

@@ -1,9 +1,9 @@
-import { joinHostPort } from '@lictor/base';
+import { type Clock, joinHostPort, type Logger, type Metrics, type Random } from '@lictor/base';
 import { memberName, memberTags } from '@lictor/client-agent/internal';
-import type { GossipPoolConfig, RuntimeConfig } from '@lictor/config';
+import type { GossipPoolConfig, RuntimeConfig } from '@lictor/config/internal';
 import { type Candidate, GossipPool, LAN_PROFILE, NodeTransport, type Transport, WAN_PROFILE } from '@lictor/gossip';
 import { compileRegex } from '@lictor/mesh/internal';
-import { API_VERSION, type Clock, type Logger, type Metrics, type Random } from '@lictor/protocol';
+import { API_VERSION } from '@lictor/protocol/internal';
 import { loadPoolKeys } from './keyrings.ts';
 
 export interface PoolDeps {

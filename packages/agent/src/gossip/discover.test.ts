@@ -1,4 +1,5 @@
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { discoverAddresses, MAX_DISCOVERED } from './discover.ts';
 

@@ -1,6 +1,5 @@
-import { messageOf, shuffled } from '@lictor/base';
+import { type Clock, type Logger, messageOf, type Random, shuffled } from '@lictor/base';
 import { hideDiscoverySecrets, isDiscoveryEntry, parseDiscoveryEntry } from '@lictor/config/internal';
-import type { Clock, Logger, Random } from '@lictor/protocol';
 
 /** An agent dials all its addresses at once, and a tag may match thousands of machines. */
 export const MAX_DISCOVERED = 64;

@@ -1,4 +1,4 @@
-import type { Member } from '@lictor/protocol';
+import type { Member } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { announcedGateways, encodeGatewayTag } from './federation.ts';
 

@@ -1,9 +1,8 @@
-import { joinHostPort, parseHostPort } from '@lictor/base';
+import { joinHostPort, parseHostPort, sleep } from '@lictor/base';
 import { joinTargets } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
-import { plainAddresses } from '@lictor/config/internal';
+import { plainAddresses, type RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool, Transport } from '@lictor/gossip';
-import { LictorError, type Member, sleep } from '@lictor/protocol';
+import { LictorError, type Member } from '@lictor/protocol/internal';
 import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';
 import { discoverAddresses, type DiscoverDeps } from './discover.ts';

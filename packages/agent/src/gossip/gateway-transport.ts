@@ -1,6 +1,6 @@
-import { parseHostPortOr } from '@lictor/base';
+import { type Clock, parseHostPortOr } from '@lictor/base';
 import { GossipError, type Transport, type TransportHandlers } from '@lictor/gossip';
-import { type Clock, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { FederatedServer, GossipMessage, SendGossip } from '@lictor/server/internal';
 
 export interface GatewayTransportDeps {

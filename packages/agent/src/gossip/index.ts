@@ -1,5 +1,5 @@
 import { findServers, memberName, retryJoin } from '@lictor/client-agent/internal';
-import type { JoinConfig, RuntimeConfig } from '@lictor/config';
+import type { JoinConfig, RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import type { DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
 import { createPool, type PoolDeps } from './create-pool.ts';

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RuntimeConfig } from '@lictor/config';
-import { Secret } from '@lictor/protocol';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { MemoryLogger } from '@lictor/base/testing';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadPoolKeys } from './keyrings.ts';
 

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '@lictor/base';
+import { type Logger, messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { LictorError, type Logger, Secret } from '@lictor/protocol';
-import { decodeText } from '@lictor/protocol/internal';
+import { decodeText, LictorError, Secret } from '@lictor/protocol/internal';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
 
 // This file loads and stores the encryption keys of the gossip pools, and lets operators change them.

@@ -1,5 +1,6 @@
-import type { Member } from '@lictor/gossip';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import type { Member } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { rejoin, type RejoinDeps } from './member-snapshot-store.ts';
 

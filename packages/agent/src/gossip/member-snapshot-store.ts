@@ -1,8 +1,7 @@
 import { join } from 'node:path';
-import { type Backoff, backoffMs, shuffled } from '@lictor/base';
+import { type Backoff, backoffMs, type Clock, type Logger, type Random, shuffled, sleep } from '@lictor/base';
 import type { GossipPool, MembershipEvent } from '@lictor/gossip';
-import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
-import { type MemberChange, type KnownMembers, MemberSnapshot } from './member-snapshot.ts';
+import { type KnownMembers, type MemberChange, MemberSnapshot } from './member-snapshot.ts';
 
 export interface MemberSnapshotStoreDeps {
   readonly clock: Clock;

@@ -1,10 +1,10 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type MemberChange, encodeChange, foldChanges, MemberSnapshot } from './member-snapshot.ts';
+import { encodeChange, foldChanges, type MemberChange, MemberSnapshot } from './member-snapshot.ts';
 
 let folder: string;
 let file: string;

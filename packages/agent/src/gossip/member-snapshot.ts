@@ -1,8 +1,7 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { isObject } from '@lictor/base';
+import { type Clock, isObject, type Logger, type Timer } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import type { Clock, Logger, Timer } from '@lictor/protocol';
 
 // This file stores the members of a gossip pool for the agent's next start.
 

@@ -1,8 +1,7 @@
 import { joinHostPort } from '@lictor/base';
 import { type KnownServer, type ServerSource, toApiCoordinate } from '@lictor/client-agent/internal';
 import type { GossipPool } from '@lictor/gossip';
-import type { Member } from '@lictor/protocol';
-import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
+import { hostOfMember, isServerMember, type Member, portOfMember } from '@lictor/protocol/internal';
 import type { DatacenterDirectory, ServerCandidates, WanServer } from '@lictor/server/internal';
 
 // These functions present the servers among a pool's members to the parts of an agent that call them.

@@ -1,4 +1,5 @@
-import type { Member, MembershipEvent, MemberStatus } from '@lictor/gossip';
+import type { MembershipEvent } from '@lictor/gossip';
+import type { Member, MemberStatus } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { floodLeave } from './wan-flood.ts';
 

@@ -1,9 +1,8 @@
-import { joinHostPort } from '@lictor/base';
+import { type Clock, joinHostPort, type Logger, type Timer } from '@lictor/base';
 import { memberName } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import type { Clock, Logger, Member, Timer } from '@lictor/protocol';
-import { hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
+import { hostOfMember, isServerMember, type Member, portOfMember } from '@lictor/protocol/internal';
 
 // These functions mirror the servers of the LAN pool into the WAN pool, which Consul calls flooding.
 

@@ -1,8 +1,8 @@
-import type { HttpsIdentity } from '@lictor/api';
+import type { HttpsIdentity } from '@lictor/api/internal';
 import { AutoEncrypt, type AutoEncryptDeps, type EnrolledIdentity, type EnrollmentKind } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { LictorError, type ServerRpc } from '@lictor/protocol';
+import { LictorError, type ServerRpc } from '@lictor/protocol/internal';
 import { createEnrolledCalls, type EnrolledCalls } from '@lictor/server/agent-rpc';
 import { serverSourceOf } from '../gossip/servers.ts';
 import type { RoleDeps } from './role.ts';

@@ -1,5 +1,4 @@
-import type { CaProviderFactory } from '@lictor/pki';
-import { lazyCaProvider } from '@lictor/pki/internal';
+import { type CaProviderFactory, lazyCaProvider } from '@lictor/pki/internal';
 import type { RoleDeps } from './role.ts';
 
 /** A call may wait two minutes for a new CA, and then 45 seconds for its certificate. */

@@ -1,6 +1,5 @@
-import type { RuntimeConfig } from '@lictor/config';
-import type { CaProviderFactory } from '@lictor/pki';
-import { pluginCaProvider, VAULT_PROVIDER, vaultCaProvider } from '@lictor/pki/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { type CaProviderFactory, pluginCaProvider, VAULT_PROVIDER, vaultCaProvider } from '@lictor/pki/internal';
 import { awsPcaProvider } from './aws-pca.ts';
 import type { RoleDeps } from './role.ts';
 

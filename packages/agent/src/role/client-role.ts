@@ -1,10 +1,10 @@
 import { ServerList, ServerRouter } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { createAgentCalls } from '@lictor/server/agent-rpc';
+import { serverSourceOf } from '../gossip/servers.ts';
 import { createAutoConfigEnrollment } from './auto-config/enrollment.ts';
 import { createAutoEncryptClient, createAutoEncryptEnrollment } from './auto-encrypt-client.ts';
-import { serverSourceOf } from '../gossip/servers.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
 import { rpcTlsIfUsed } from './rpc-tls.ts';
 import { clientStats } from './stats.ts';

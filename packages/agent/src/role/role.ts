@@ -1,13 +1,18 @@
-import type { AgentStats, HttpsIdentity } from '@lictor/api';
-import type { SniService } from '@lictor/api/internal';
-import type { RuntimeConfig } from '@lictor/config';
+import type { AgentStats, HttpsIdentity, SniService } from '@lictor/api/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import type { CaProviderFactory } from '@lictor/pki';
+import type { CaProviderFactory } from '@lictor/pki/internal';
 import type { TlsMaterial } from '@lictor/pki/tls';
-import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type { ServerVitals } from '@lictor/protocol/internal';
-import type { ServerConfig, ServerConfigOverrides } from '@lictor/server';
-import type { Consensus, DatacenterDirectory, GatewayFederation, GossipKeyrings } from '@lictor/server/internal';
+import type { Secret, ServerRpc, ServerVitals } from '@lictor/protocol/internal';
+import type {
+  Consensus,
+  DatacenterDirectory,
+  GatewayFederation,
+  GossipKeyrings,
+  ServerConfig,
+  ServerConfigOverrides,
+} from '@lictor/server/internal';
 import type { StoredSettings } from '../settings/resolve-config.ts';
 import type { SystemAdapters } from '../system-adapters.ts';
 

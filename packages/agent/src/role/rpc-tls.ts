@@ -1,6 +1,6 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { TlsMaterial } from '@lictor/pki/tls';
-import type { NetworkConfig } from '@lictor/server';
+import type { NetworkConfig } from '@lictor/server/internal';
 
 type RpcTls = NonNullable<NetworkConfig['tls']>;
 

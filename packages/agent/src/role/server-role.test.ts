@@ -1,5 +1,5 @@
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { createServerConfig, DEFAULT_SERVER_CONFIG } from '@lictor/server';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { createServerConfig, DEFAULT_SERVER_CONFIG } from '@lictor/server/internal';
 import { describe, expect, it } from 'vitest';
 
 const HCL = 'server = true bootstrap = true bind_addr = "127.0.0.1" data_dir = "/data" node_name = "server" ports { grpc_tls = -1 }';

@@ -1,13 +1,19 @@
 import { createSniService, type GrpcCall, type SniService } from '@lictor/api/internal';
+import { silentMetrics } from '@lictor/base';
 import { fireInPool } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
-import { silentMetrics } from '@lictor/protocol';
-import { createServer, createServerConfig } from '@lictor/server';
-import { countProxies, type DatacenterDirectory, PEERING_GRPC, type PeeringPort } from '@lictor/server/internal';
-import { clientSettingsOf } from './auto-config/client-settings.ts';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import {
+  countProxies,
+  createServer,
+  createServerConfig,
+  type DatacenterDirectory,
+  PEERING_GRPC,
+  type PeeringPort,
+} from '@lictor/server/internal';
 import { measureDisk } from '../doctor/disk-usage.ts';
 import { candidatesOf } from '../gossip/servers.ts';
 import { snapshotPlanOf } from '../snapshots/plan.ts';
+import { clientSettingsOf } from './auto-config/client-settings.ts';
 import { createCaProviders } from './ca-providers.ts';
 import { systemMemoryGauge } from './memory-gauge.ts';
 import type { NodeRole, RoleDeps } from './role.ts';

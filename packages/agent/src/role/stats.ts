@@ -1,9 +1,9 @@
 import { arch, availableParallelism, platform } from 'node:os';
-import type { AgentStats } from '@lictor/api';
-import type { Agent } from '@lictor/client-agent';
-import type { RuntimeConfig } from '@lictor/config';
-import { formatDuration, type RaftStats } from '@lictor/protocol';
-import type { Server } from '@lictor/server';
+import type { AgentStats } from '@lictor/api/internal';
+import type { Agent } from '@lictor/client-agent/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { formatDuration, type RaftStats } from '@lictor/protocol/internal';
+import type { Server } from '@lictor/server/internal';
 
 // These functions collect the output of `lictor info` from all parts of the process.
 

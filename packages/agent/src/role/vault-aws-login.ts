@@ -1,6 +1,6 @@
 import { findAwsIdentity, signCallerIdentity } from '@lictor/cloud';
 import type { SignedStsRequest } from '@lictor/pki/internal';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,5 +1,4 @@
-import { messageOf } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { type Logger, messageOf } from '@lictor/base';
 import { createNotifySocket, type NotifySocket } from './socket.ts';
 
 /** Tells the service manager that started this process how it is doing, as sd_notify(3) describes. */

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { MemoryLogger } from '@lictor/base/testing';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { notifyThrough } from './notifier.ts';
 import { createNotifySocket, sendByFfi, sendBySystemdNotify } from './socket.ts';

@@ -1,11 +1,12 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
-import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config/internal';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadAgentConfig } from '../load-config.ts';
-import { type ResolvedConfig, resolveConfig } from './resolve-config.ts';
+import { resolveConfig, type ResolvedConfig } from './resolve-config.ts';
 import type { FetchedSettings, SettingsSource } from './source.ts';
 
 const SETTINGS: FetchedSettings = { options: { acl: { tokens: { agent: 'canary' } } } };

@@ -1,6 +1,6 @@
 import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
-import { ConfigError, type FetchedLayer, type RuntimeConfig } from '@lictor/config';
-import { formatDuration, LictorError } from '@lictor/protocol';
+import type { FetchedLayer, RuntimeConfig } from '@lictor/config/internal';
+import { InputError, formatDuration, LictorError } from '@lictor/protocol/internal';
 import { SettingsFile } from './settings-file.ts';
 import type { FetchedSettings, SettingsSource } from './source.ts';
 
@@ -18,7 +18,7 @@ export interface ConfigInputs {
 export interface ResolvedConfig {
   /** The configuration with which the agent starts. */
   readonly config: RuntimeConfig;
-  /** Reads files and flags again, and merges them with the same fetched settings. @throws ConfigError */
+  /** Reads files and flags again, and merges them with the same fetched settings. @throws InputError */
   readonly loadConfig: () => RuntimeConfig;
   /** Absent without a source. */
   readonly storedSettings?: StoredSettings;
@@ -27,7 +27,7 @@ export interface ResolvedConfig {
 /** The fetched settings that reloads and the next start use. */
 export interface StoredSettings {
   get(): FetchedSettings;
-  /** @returns the configuration with the new settings @throws ConfigError, and keeps the old ones */
+  /** @returns the configuration with the new settings @throws InputError, and keeps the old ones */
   replace(settings: FetchedSettings): RuntimeConfig;
 }
 
@@ -88,7 +88,7 @@ async function retry<T>(attempt: () => Promise<T>, { clock, random, logger }: Re
     } catch (thrown) {
       if (isCancelled()) break;
       const pauseMs = Math.round(backoffMs(RETRY, failures, random));
-      const error = thrown instanceof ConfigError ? thrown.detail : messageOf(thrown);
+      const error = thrown instanceof InputError ? thrown.detail : messageOf(thrown);
       logger.warn('this agent has no settings from its source yet', { error, retry: formatDuration(pauseMs) });
       await sleep(clock, pauseMs, signal).catch(() => undefined);
     }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isObject, type Logger } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import type { FetchedLayer } from '@lictor/config';
+import type { FetchedLayer } from '@lictor/config/internal';
 import type { FetchedSettings } from './source.ts';
 import { type FileFormat, VersionedFile } from './versioned-file.ts';
 

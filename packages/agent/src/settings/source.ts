@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 
 /** The settings that an agent needs to enter a cluster, and that its own files and flags do not have. */
 export interface FetchedSettings {

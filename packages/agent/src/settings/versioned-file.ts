@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { isObject, type Logger } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SnapshotDestination } from '@lictor/server';
+import type { SnapshotDestination } from '@lictor/server/internal';
 
 /** Each read waits for a turn of the event loop, so the default of 64 KiB is slow on a busy server. */
 const READ_BYTES = 512 * 1024;

@@ -1,5 +1,5 @@
-import type { RuntimeConfig } from '@lictor/config';
-import type { SnapshotPlan } from '@lictor/server';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import type { SnapshotPlan } from '@lictor/server/internal';
 import { folderDestination } from './folder.ts';
 import { s3Destination } from './s3.ts';
 

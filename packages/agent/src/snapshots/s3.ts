@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ObjectStore } from '@lictor/cloud';
-import type { S3SnapshotStorage } from '@lictor/config';
-import type { SnapshotDestination } from '@lictor/server';
+import type { S3SnapshotStorage } from '@lictor/config/internal';
+import type { SnapshotDestination } from '@lictor/server/internal';
 
 /** Keeps snapshots in a bucket. The AWS SDK is loaded at the first use, so a server that never leads does not hold it in memory. */
 export function s3Destination({ keyPrefix, ...settings }: S3SnapshotStorage): SnapshotDestination {

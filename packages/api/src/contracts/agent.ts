@@ -1,4 +1,5 @@
-import type { CallOptions, Coordinate, FiredEvent, LogLevel, Secret } from '@lictor/protocol';
+import type { LogLevel } from '@lictor/base';
+import type { CallOptions, Coordinate, FiredEvent, Secret } from '@lictor/protocol/internal';
 
 /** A member of the gossip pool in the form of /v1/agent/members. */
 export interface AgentMember {

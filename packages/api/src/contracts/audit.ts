@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /** A call of the HTTP or gRPC API, as the audit log describes it. It never has a body or a message. */
 export interface AuditedCall {

@@ -1,6 +1,16 @@
 import type { Steps } from '@lictor/base';
-import type { IssuedCert, LictorError, QueryMeta, RpcRequest, RpcValue, Secret } from '@lictor/protocol';
-import type { ProxyReport, ProxySnapshot, ProxySnapshotRequest, ReadMethod } from '@lictor/protocol/internal';
+import type {
+  IssuedCert,
+  LictorError,
+  ProxyReport,
+  ProxySnapshot,
+  ProxySnapshotRequest,
+  QueryMeta,
+  ReadMethod,
+  RpcRequest,
+  RpcValue,
+  Secret,
+} from '@lictor/protocol/internal';
 
 /**
  * The request for a leaf. Cached reads have the name of their RPC method; the agent itself answers `ConnectCA.Leaf` (key, CSR, signature).

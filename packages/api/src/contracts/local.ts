@@ -1,4 +1,4 @@
-import type { CheckDefinition, HealthCheck, NodeService, Secret, ServiceDefinition } from '@lictor/protocol';
+import type { CheckDefinition, HealthCheck, NodeService, Secret, ServiceDefinition } from '@lictor/protocol/internal';
 
 export interface RegisterOptions {
   /** The registration's own token, which anti-entropy uses. It is stored beside the registration and never shown. */

@@ -1,4 +1,4 @@
-import type { Coordinate, Member } from '@lictor/protocol';
+import type { Coordinate, Member } from '@lictor/protocol/internal';
 
 /** The fields of a gossip pool's member that the agent reads. */
 export type PoolMember = Pick<Member, 'name' | 'address' | 'tags' | 'status'>;

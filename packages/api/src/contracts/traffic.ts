@@ -1,5 +1,5 @@
 import type { TrafficMeter } from '@lictor/mesh/internal';
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /** Collects the counts of observed calls, and forwards them to the servers. */
 export interface TrafficMeters {

@@ -1,19 +1,18 @@
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
-import type { RuntimeConfig } from '@lictor/config';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import {
+  type AddressOwner,
   type CheckServiceNode,
   LictorError,
   NO_TOKEN,
   type Node,
   type NodeService,
   type ServerRpc,
-  silentLogger,
-  silentMetrics,
-} from '@lictor/protocol';
-import type { AddressOwner } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
-import { systemClock } from '@lictor/protocol/system';
+} from '@lictor/protocol/internal';
 import * as dnsPacket from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createDnsHandler } from './handler.ts';

@@ -1,15 +1,16 @@
-import type { RuntimeConfig } from '@lictor/config';
-import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import type { Secret, ServerRpc } from '@lictor/protocol/internal';
 import type { AgentCache } from '../contracts/index.ts';
+import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
 import { type Decoded, decodeRequest } from './decode.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
 import { type Circumstances, encodeKept, KeptResolutions, keyOf, type ResolutionRecording } from './kept-resolutions.ts';
-import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
 import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
-import { type ClientSubnet, CLASS_IN, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
+import { CLASS_IN, type ClientSubnet, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
 import { type DnsTransport, recurse, type RecursorOptions } from './recursor.ts';
 import { soaRecord } from './resolve/apex.ts';
-import { NO_SUCH_NAME, type ResolveContext, resolutionOfError } from './resolve/context.ts';
+import { NO_SUCH_NAME, resolutionOfError, type ResolveContext } from './resolve/context.ts';
 import { resolveReverse } from './resolve/reverse.ts';
 
 export type { DnsTransport } from './recursor.ts';

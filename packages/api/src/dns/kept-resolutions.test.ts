@@ -1,5 +1,4 @@
-import { shuffled } from '@lictor/base';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, shuffled } from '@lictor/base';
 import * as dnsPacket from 'dns-packet';
 import { assert, expect, it } from 'vitest';
 import { decodeRequest } from './decode.ts';

@@ -1,6 +1,6 @@
-import { memoised, shuffled } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Random, Secret } from '@lictor/protocol';
+import { memoised, type Random, shuffled } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import type { Secret } from '@lictor/protocol/internal';
 import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
 import { RecordedReads } from '../kept/recorded-reads.ts';
 import { type FitOptions, fitResponse } from './fit.ts';

@@ -1,7 +1,7 @@
 import type { Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
+import type { Clock, Logger } from '@lictor/base';
 import { LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
-import type { Clock, Logger } from '@lictor/protocol';
 import type { DnsHandler } from './handler.ts';
 import { MAX_PENDING, openUdp, type UdpAddress, type UdpPeer } from './udp.ts';
 

@@ -1,13 +1,7 @@
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import {
-  LictorError,
-  NO_TOKEN,
-  type PreparedQueryExecuteRequest,
-  type PreparedQueryResult,
-  silentLogger,
-  silentMetrics,
-} from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { LictorError, NO_TOKEN, type PreparedQueryExecuteRequest, type PreparedQueryResult } from '@lictor/protocol/internal';
 import * as dnsPacket from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 import { FakeServerRpc, readReply } from '../testing/server-rpc.ts';

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
-import type { Clock, Random } from '@lictor/protocol';
+import type { Clock, Random } from '@lictor/base';
 import { RCODE } from './record.ts';
 
 export type DnsTransport = 'udp' | 'tcp';

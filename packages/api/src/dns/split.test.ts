@@ -1,5 +1,5 @@
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock, freePorts, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock, freePorts } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeQuestion } from './follow-names.ts';
 import { RCODE } from './record.ts';

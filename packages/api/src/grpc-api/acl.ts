@@ -1,5 +1,5 @@
 import { isTokenNotFound } from '@lictor/mesh/internal';
-import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';
 import type { GrpcApiDeps } from './deps.ts';

@@ -1,5 +1,5 @@
-import { type CaRoots, LictorError, NO_TOKEN } from '@lictor/protocol';
-import type { ProtoMessage } from '@lictor/xds';
+import { type CaRoots, LictorError, NO_TOKEN } from '@lictor/protocol/internal';
+import type { ProtoMessage } from '@lictor/xds/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';
 import { requireToken, unary, watching } from './methods.ts';

@@ -1,5 +1,5 @@
 import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { accessLogsOf } from '@lictor/xds/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';

@@ -1,4 +1,5 @@
-import type { Random, Secret } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
+import type { Secret } from '@lictor/protocol/internal';
 import type { AgentCache, AgentPools, ApiAudit, Membership, TrafficMeters } from '../contracts/index.ts';
 import type { LeaderView } from '../grpc/leader-guard.ts';
 import type { GrpcPortsDeps } from '../grpc/ports.ts';

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { handleMessage } from '../dns/handler.ts';
 import type { GrpcService } from '../grpc/call.ts';
 import type { GrpcApiDeps } from './deps.ts';

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { GrpcService } from '../grpc/call.ts';
 import { unary, watching } from './methods.ts';
 

@@ -1,12 +1,10 @@
 import { once } from 'node:events';
-import type { Authorizer } from '@lictor/mesh';
-import { LictorError } from '@lictor/protocol';
-import { ANONYMOUS_ACCESSOR_ID } from '@lictor/protocol/internal';
-import { encodeMessage, type ProtoMessage } from '@lictor/xds';
-import { decodeUntrusted, type MessagePair } from '@lictor/xds/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { ANONYMOUS_ACCESSOR_ID, LictorError } from '@lictor/protocol/internal';
+import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds/internal';
 import type { TokenRights } from '../contracts/index.ts';
-import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
 import { requireDuringCall } from '../grpc/authorize.ts';
+import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';
 
 type Request<Pair extends MessagePair> = ProtoMessage<`${Pair}Request`>;

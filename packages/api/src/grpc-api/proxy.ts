@@ -1,17 +1,19 @@
 import { once } from 'node:events';
 import { coalesce, messageOf } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
-import type { Authorizer } from '@lictor/mesh';
 import {
+  type Authorizer,
+  authorizeReport,
   catalogProxyOf,
   filterText,
-  authorizeReport,
   representedBy,
   translateCheckedInstances,
   validateTrafficReport,
 } from '@lictor/mesh/internal';
-import { decode, LictorError, type NodeService } from '@lictor/protocol';
 import {
+  decode,
+  LictorError,
+  type NodeService,
   type ProxyServiceMethod,
   type ProxyServiceRequest,
   proxyServiceRequests,

@@ -1,6 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol';
-import { NO_RESOURCE_API, PROXY_SERVICE } from '@lictor/protocol/internal';
+import { LictorError, NO_RESOURCE_API, PROXY_SERVICE } from '@lictor/protocol/internal';
 import { ACCESS_LOG_SERVICE, ADS_SERVICE, loadProtoType } from '@lictor/xds/internal';
 import type { GrpcMethod, GrpcServices } from '../grpc/call.ts';
 import { LeaderGuard } from '../grpc/leader-guard.ts';

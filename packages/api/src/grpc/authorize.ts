@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import type { TokenRights } from '../contracts/index.ts';
 import type { GrpcCall } from './call.ts';
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import * as grpc from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** The private fields of a call of grpc-js. The limits on callers need them, because grpc-js has no options for those limits. */
 export interface CallInternals {

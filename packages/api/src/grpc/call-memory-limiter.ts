@@ -1,10 +1,9 @@
 import type { Readable } from 'node:stream';
-import { LictorError } from '@lictor/protocol';
+import type * as grpc from '@grpc/grpc-js';
+import { LictorError } from '@lictor/protocol/internal';
 import { ByteBudget } from './byte-budget.ts';
 import type { CallInternals } from './call-internals.ts';
 import { UnauthorizedCalls } from './unauthorized-calls.ts';
-
-import type * as grpc from '@grpc/grpc-js';
 
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 /** 10,000 dataplanes may connect at once, each with three calls. Envoy's first request lists its extensions, and has about 60 KiB. */

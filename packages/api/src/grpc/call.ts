@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /** One call. On the wire a unary call is a stream with one message each way, so all methods have this form. */
 export interface GrpcCall {

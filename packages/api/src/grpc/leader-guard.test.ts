@@ -1,5 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { expect, it } from 'vitest';
 import { LeaderGuard } from './leader-guard.ts';
 

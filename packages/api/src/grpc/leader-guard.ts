@@ -1,5 +1,6 @@
+import type { Clock, Timer } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError, type Timer } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { GrpcCall } from './call.ts';
 
 /** A server's view of Raft's leader. */

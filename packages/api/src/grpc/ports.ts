@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort } from '@lictor/base';
-import type { ListenAddress, RuntimeConfig } from '@lictor/config';
-import { LictorError, type Metrics } from '@lictor/protocol';
+import { joinHostPort, type Metrics } from '@lictor/base';
+import type { ListenAddress, RuntimeConfig } from '@lictor/config/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import { listenOn } from '../listen/listen.ts';
 import { createTlsPort, type TlsPortDeps } from './tls-port.ts';
 

@@ -1,13 +1,14 @@
 import assert from 'node:assert';
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
+import type { Clock, Logger, Metrics } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
-import type { GrpcSettings } from '@lictor/config';
-import { type Clock, LictorError, type Logger, type Metrics, Secret } from '@lictor/protocol';
+import type { GrpcSettings } from '@lictor/config/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import type { ApiAudit, AuditEntry } from '../contracts/index.ts';
-import type { GrpcMethod, GrpcServices } from './call.ts';
 import { assertCallInternals } from './call-internals.ts';
 import { type CallAccount, CallMemoryLimiter } from './call-memory-limiter.ts';
+import type { GrpcMethod, GrpcServices } from './call.ts';
 import { grpcStatusOf } from './status.ts';
 
 export interface GrpcServerDeps {

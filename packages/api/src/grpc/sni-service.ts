@@ -1,7 +1,7 @@
 import { lazyPromise } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { GrpcSettings } from '@lictor/config';
-import { NO_TOKEN } from '@lictor/protocol';
+import type { GrpcSettings } from '@lictor/config/internal';
+import { NO_TOKEN } from '@lictor/protocol/internal';
 import type { GrpcServices } from './call.ts';
 import type { GrpcServerDeps } from './server.ts';
 import type { SniService } from './tls-port.ts';

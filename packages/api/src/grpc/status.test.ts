@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { expect, it } from 'vitest';
 import { grpcStatusOf } from './status.ts';
 

@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { isTokenNotFound } from '@lictor/mesh/internal';
-import { type ErrorCode, LictorError } from '@lictor/protocol';
+import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 
 const STATUS: Readonly<Record<ErrorCode, status>> = {
   'invalid-argument': status.INVALID_ARGUMENT,

@@ -6,9 +6,10 @@ import {
   type Server as TlsServer,
   type TLSSocket,
 } from 'node:tls';
-import type { AgentTlsStore, RuntimeConfig } from '@lictor/config';
+import type { Clock, Logger } from '@lictor/base';
+import type { AgentTlsStore, RuntimeConfig } from '@lictor/config/internal';
 import { loadTlsFiles, secureContextOptions, type TlsMaterial } from '@lictor/pki/tls';
-import { type Clock, type Logger, Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { HttpsIdentity } from '../contracts/index.ts';
 
 /**

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { type Metrics, type ServerRpc, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { type Metrics, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../testing/http.ts';
 import { openSocket } from '../testing/raw-http.ts';

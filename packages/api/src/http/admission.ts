@@ -1,6 +1,5 @@
-import { FairQueue, type FairQueueLimits, type Permit } from '@lictor/base';
-import { type Clock, LictorError, type Metrics } from '@lictor/protocol';
-import { WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
+import { type Clock, FairQueue, type FairQueueLimits, type Metrics, type Permit } from '@lictor/base';
+import { LictorError, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
 import type { LongBody } from './reply/sliced-json.ts';
 import type { ApiRequest } from './request/api-request.ts';
 import { announcedLength } from './request/body.ts';

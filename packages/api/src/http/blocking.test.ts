@@ -1,5 +1,5 @@
 import { emptyCheckRow } from '@lictor/mesh/internal';
-import type { HealthCheck, QueryMeta } from '@lictor/protocol';
+import type { HealthCheck, QueryMeta } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
 import { readReply } from '../testing/server-rpc.ts';

@@ -1,4 +1,5 @@
-import { LictorError, type MetricLabels, type Metrics } from '@lictor/protocol';
+import type { MetricLabels, Metrics } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { Route } from './routing/route.ts';
 
 /** Consul's names of the routes that it counts. It counts the outcomes of `connect/` with those of `service/`. */

@@ -1,8 +1,8 @@
 import type { RequestListener } from 'node:http';
-import type { AgentTlsStore, RuntimeConfig } from '@lictor/config';
-import type { Authorizer } from '@lictor/mesh';
-import type { Clock, Logger, Metrics, Random, Secret, ServerRpc } from '@lictor/protocol';
-import type { AgentSurvey } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { AgentTlsStore, RuntimeConfig } from '@lictor/config/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { AgentSurvey, Secret, ServerRpc } from '@lictor/protocol/internal';
 import type {
   AgentCache,
   AgentLifecycle,

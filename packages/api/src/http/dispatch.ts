@@ -1,8 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Permit } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol';
-import { assert } from '@lictor/protocol/internal';
+import { assert, LictorError } from '@lictor/protocol/internal';
 import { Admission } from './admission.ts';
 import type { BlockingRequests } from './blocking-requests.ts';
 import { createRouteCounters, type RouteCounters } from './catalog-counters.ts';

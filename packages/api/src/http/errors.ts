@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** The error of an invalid request, which is answered with 400. */
 export function badRequest(message: string): LictorError {

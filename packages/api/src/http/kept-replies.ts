@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
 import { RecordedReads } from '../kept/recorded-reads.ts';
 import type { ApiDeps } from './deps.ts';

@@ -10,7 +10,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { createTestCa } from '@lictor/pki/testing';
-import type { ServerRpc } from '@lictor/protocol';
+import type { ServerRpc } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
 import { FakeServerRpc, kvHandlers } from '../testing/server-rpc.ts';

@@ -3,10 +3,10 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { Logger } from '@lictor/base';
-import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config';
+import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config/internal';
 import { secureContextOptions } from '@lictor/pki/tls';
-import { listenOn } from '../listen/listen.ts';
 import type { HttpsIdentity } from '../contracts/index.ts';
+import { listenOn } from '../listen/listen.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
 import { isLongUploadTimeout } from './request/long-upload.ts';
 

@@ -1,4 +1,4 @@
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { MemoryLogger } from '@lictor/base/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
 import { sendRaw } from '../testing/raw-http.ts';

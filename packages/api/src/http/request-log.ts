@@ -1,5 +1,5 @@
-import { joinHostPort } from '@lictor/base';
-import type { LictorError, Logger, LogLevel } from '@lictor/protocol';
+import { joinHostPort, type Logger, type LogLevel } from '@lictor/base';
+import type { LictorError } from '@lictor/protocol/internal';
 import type { AuditedCall } from '../contracts/index.ts';
 import type { ApiRequest } from './request/api-request.ts';
 

@@ -1,11 +1,11 @@
-import { AgentTlsStore, loadAgentTls } from '@lictor/config';
-import type { ApiDeps } from './deps.ts';
+import { AgentTlsStore, loadAgentTls } from '@lictor/config/internal';
+import { BlockingRequests } from './blocking-requests.ts';
 import { ConnectionCap } from './connection-cap.ts';
+import type { ApiDeps } from './deps.ts';
 import { DirectConnections } from './direct/connections.ts';
 import { Dispatcher } from './dispatch.ts';
 import { type BoundAddress, maxHeaderBytesOf, openListeners } from './listeners.ts';
 import { createRoutes } from './routes.ts';
-import { BlockingRequests } from './blocking-requests.ts';
 
 /** The running HTTP API. */
 export interface HttpApi {

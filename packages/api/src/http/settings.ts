@@ -1,7 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import type { RuntimeConfig } from '@lictor/config';
-import { enforcedDefaultPolicy } from '@lictor/config/internal';
-import type { Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
+import { enforcedDefaultPolicy, type RuntimeConfig } from '@lictor/config/internal';
 import { createWriteAccess, type WriteRules } from './routing/write-access.ts';
 
 /** Values that the HTTP API derives from a configuration; a reload creates new ones. */

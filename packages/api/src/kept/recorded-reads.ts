@@ -1,5 +1,4 @@
-import type { ServerRpc } from '@lictor/protocol';
-import type { Validity } from '@lictor/protocol/internal';
+import type { ServerRpc, Validity } from '@lictor/protocol/internal';
 import type { AgentCache } from '../contracts/index.ts';
 
 /** Where the data of an answer comes from. */

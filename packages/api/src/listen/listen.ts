@@ -3,8 +3,8 @@ import { chmodSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
-import type { ListenAddress } from '@lictor/config';
-import { LictorError } from '@lictor/protocol';
+import type { ListenAddress } from '@lictor/config/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import { setSocketOwner } from './socket-owner.ts';
 
 /** @returns the address, with the real port in place of 0. @throws LictorError `unavailable` when it cannot be bound */

@@ -1,6 +1,13 @@
+import type { Clock } from '@lictor/base';
 import { auditWarnings } from '@lictor/mesh/internal';
-import { type Clock, LictorError } from '@lictor/protocol';
-import { changeBetween, type ProxyReport, type ProxySnapshot, type ProxySnapshotChange, type ProxyStream } from '@lictor/protocol/internal';
+import {
+  changeBetween,
+  LictorError,
+  type ProxyReport,
+  type ProxySnapshot,
+  type ProxySnapshotChange,
+  type ProxyStream,
+} from '@lictor/protocol/internal';
 import { blankReport, reportTime } from './report.ts';
 
 export interface SnapshotStreamOptions {

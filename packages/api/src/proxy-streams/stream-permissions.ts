@@ -1,5 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { LictorError } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol/internal';
 
 /**
  * Decides which services' private keys one stream may carry. It remembers its decisions, because the snapshots already sent depend on them.

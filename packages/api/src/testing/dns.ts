@@ -1,7 +1,8 @@
-import type { RuntimeConfig } from '@lictor/config';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { type CheckServiceNode, type Node, type NodeService, NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { type CheckServiceNode, NO_TOKEN, type Node, type NodeService } from '@lictor/protocol/internal';
 import * as dnsPacket from 'dns-packet';
 import { createDnsHandler, type DnsTransport } from '../dns/handler.ts';
 import { FakeServerRpc, readReply } from './server-rpc.ts';

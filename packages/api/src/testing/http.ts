@@ -1,7 +1,8 @@
-import type { RuntimeConfig } from '@lictor/config';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { LictorError, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../http/deps.ts';
 import { type HttpApi, startHttpApi } from '../http/server.ts';
 import { MemoryChecks, MemoryServices } from './local.ts';

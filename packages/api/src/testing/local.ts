@@ -7,7 +7,7 @@ import {
   type NodeService,
   type ServiceDefinition,
   serviceDefinition,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import type { EffectiveService, LocalChecks, LocalServices, RegisterOptions } from '../contracts/index.ts';
 
 /** Services in a Map, without the validation of the real registry. */

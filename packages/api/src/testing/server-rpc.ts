@@ -7,7 +7,7 @@ import {
   type RpcReply,
   type RpcRequest,
   type ServerRpc,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 
 export type FakeHandlers = {
   readonly [M in RpcMethod]?: (request: RpcRequest<M>, options: CallOptions) => RpcReply<M> | Promise<RpcReply<M>>;

@@ -1,9 +1,8 @@
 import { SliceQueue } from '@lictor/base/system';
-import type { ProxySnapshot, TrafficReport } from '@lictor/protocol/internal';
+import { FakeClock } from '@lictor/base/testing';
+import { NO_TOKEN, type ProxySnapshot, Secret, type TrafficReport } from '@lictor/protocol/internal';
+import { encodeMessage } from '@lictor/xds/internal';
 import { describe, expect, it, vi } from 'vitest';
-import { NO_TOKEN, Secret } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
-import { encodeMessage } from '@lictor/xds';
 import type { GrpcCall } from '../grpc/call.ts';
 import { AccessLogService } from './access-logs.ts';
 

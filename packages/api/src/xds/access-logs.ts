@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
+import type { Clock } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
 import { Tap, TapSender } from '@lictor/mesh/internal';
-import { type Clock, LictorError, type Secret } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { LictorError, type ProxySnapshot, type Secret } from '@lictor/protocol/internal';
 import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds/internal';
 import type { TrafficMeters } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { requireAccess } from '@lictor/mesh/internal';
 import type { TokenRights } from '../contracts/index.ts';
 import { requireDuringCall } from '../grpc/authorize.ts';

@@ -1,5 +1,5 @@
-import { silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { expect, it } from 'vitest';
 import { StreamCapacity } from './capacity.ts';
 

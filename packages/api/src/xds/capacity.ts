@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type Metrics, type Timer } from '@lictor/protocol';
+import type { Clock, Metrics, Timer } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { GrpcCall } from '../grpc/call.ts';
 
 export interface CapacityDeps {

@@ -1,6 +1,5 @@
 import { catalogProxyOf, representedBy } from '@lictor/mesh/internal';
-import { LictorError, type ServerRpc } from '@lictor/protocol';
-import { envoyVersionWarning, isSameName, type ProxyReport } from '@lictor/protocol/internal';
+import { envoyVersionWarning, isSameName, LictorError, type ProxyReport, type ServerRpc } from '@lictor/protocol/internal';
 import { type AdsNode, type AdsVariant, decodeAdsNode, ResourceEncoder } from '@lictor/xds/internal';
 import type { LocalServices, ProxySnapshots, ProxyStreams } from '../contracts/index.ts';
 import { ByteBudget } from '../grpc/byte-budget.ts';

@@ -1,10 +1,8 @@
-import { coalesce, type Steps } from '@lictor/base';
+import { type Clock, coalesce, type Logger, type Metrics, type Steps, type Timer } from '@lictor/base';
 import type { SliceQueue } from '@lictor/base/system';
 import { auditWarnings } from '@lictor/mesh/internal';
 import { machineCas } from '@lictor/pki/internal';
-import { type Clock, LictorError, type Logger, type Metrics, type Timer } from '@lictor/protocol';
-import type { ProxyRejection, ProxyReport, ProxySnapshot } from '@lictor/protocol/internal';
-import type { ResourceKind } from '@lictor/xds';
+import { LictorError, type ProxyRejection, type ProxyReport, type ProxySnapshot } from '@lictor/protocol/internal';
 import {
   type AdsRequest,
   AdsSession,
@@ -13,6 +11,7 @@ import {
   encodeAdsResponse,
   explainRejection,
   type ResourceEncoder,
+  type ResourceKind,
   type TrafficLog,
   translateSnapshot,
   type Translation,

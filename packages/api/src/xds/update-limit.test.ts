@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { expect, it } from 'vitest';
 import { UpdateLimit } from './update-limit.ts';
 

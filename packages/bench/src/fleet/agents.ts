@@ -1,10 +1,9 @@
-import { atMostAtATime } from '@lictor/base';
+import { atMostAtATime, silentLogger, silentMetrics } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
-import { type CheckServiceNode, type RpcMethod, type RpcRequest, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
+import { type CheckServiceNode, type ReadReply, type RpcMethod, type RpcRequest, Secret } from '@lictor/protocol/internal';
 import { type AgentCalls, createAgentCalls } from '@lictor/server/agent-rpc';
-import { type Fleet, type FleetMember, UPSTREAMS } from './fleet.ts';
 import type { Scope } from '../targets/scope.ts';
+import { type Fleet, type FleetMember, UPSTREAMS } from './fleet.ts';
 
 type Read = { [M in RpcMethod]: readonly [M, RpcRequest<M>] }[RpcMethod];
 

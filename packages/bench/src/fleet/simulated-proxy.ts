@@ -1,6 +1,13 @@
 import type { ClientHttp2Session } from 'node:http2';
-import { decodeMessage, encodeMessage, type ProtoMessage, RESOURCE_TYPES, type ResourceKind, type Resources } from '@lictor/xds';
-import { decodeUntrusted } from '@lictor/xds/internal';
+import {
+  decodeMessage,
+  decodeUntrusted,
+  encodeMessage,
+  type ProtoMessage,
+  RESOURCE_TYPES,
+  type ResourceKind,
+  type Resources,
+} from '@lictor/xds/internal';
 import { connectGrpc, DELTA_ADS, framed, RawCall } from './raw-grpc.ts';
 
 const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';

@@ -1,4 +1,4 @@
-import type { CaRoots } from '@lictor/protocol';
+import type { CaRoots } from '@lictor/protocol/internal';
 import { type HttpCall, httpCall, httpLoad } from '../load/http-load.ts';
 import type { Goal, Row } from '../row.ts';
 import { DevAgent } from '../targets/dev-agent.ts';

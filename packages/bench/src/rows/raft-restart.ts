@@ -1,8 +1,8 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { until } from '@lictor/test-kit';
 import { type HttpCall, httpCall } from '../load/http-load.ts';
 import { sendAll } from '../load/send-all.ts';
 import type { Row } from '../row.ts';
-import { until } from '@lictor/test-kit';
 import { BenchCluster } from '../targets/cluster.ts';
 import { shareMeasurement } from './shared-measurement.ts';
 

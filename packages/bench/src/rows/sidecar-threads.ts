@@ -1,4 +1,4 @@
-import type { IssuedCert } from '@lictor/protocol';
+import type { IssuedCert } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { createHttp2Application, type Http2Exchange, http2Load } from '../load/http2-load.ts';
 import { HTTP2, HTTP2_GET } from '../load/protocols.ts';

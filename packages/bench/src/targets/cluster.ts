@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 import { agentFlags, PORTS } from './agent-flags.ts';
 import { BenchProgram } from './bench-program.ts';

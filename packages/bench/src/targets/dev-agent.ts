@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
 import { agentFlags, PORTS } from './agent-flags.ts';
 import { BenchProgram } from './bench-program.ts';
 import type { Scope } from './scope.ts';

@@ -1,6 +1,6 @@
-import type { CaRoots, IssuedCert } from '@lictor/protocol';
-import { freePorts } from '@lictor/protocol/testing';
-import { type EnvoySidecar, envoyArguments, until } from '@lictor/test-kit';
+import { freePorts } from '@lictor/base/testing';
+import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
+import { envoyArguments, type EnvoySidecar, until } from '@lictor/test-kit';
 import { type Protocol, TCP } from '../load/protocols.ts';
 import type { Metered } from '../load/sample.ts';
 import { BenchProgram } from './bench-program.ts';

@@ -1,8 +1,8 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { KeyringPool } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
 import { loadTextArgument } from '../framework/data-source.ts';
+import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, stringFlag } from '../framework/flag-types.ts';
 import { type Io, print } from '../framework/io.ts';
 

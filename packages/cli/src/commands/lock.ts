@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { doneWithin } from '@lictor/base';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import { type LictorClient, Lock, LockError, Semaphore } from '@lictor/sdk';
 import { type ChildOptions, type RunningChild, startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, withErrorPrefix, describeError } from '../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, durationFlag, integerFlag, stringFlag } from '../framework/flag-types.ts';
 import type { FlagValues } from '../framework/flags.ts';

@@ -1,6 +1,6 @@
 import { agentEnvironment } from '@lictor/agent/internal';
-import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
-import type { InputPlace } from '@lictor/protocol';
+import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config/internal';
+import type { InputPlace } from '@lictor/protocol/internal';
 import { CommandFailure, defineCommand, describeError } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, stringFlag } from '../framework/flag-types.ts';

@@ -1,8 +1,8 @@
-import { defineCommand, CommandFailure } from '../framework/command.ts';
+import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol/internal';
+import { CommandFailure, defineCommand } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { stringFlag } from '../framework/flag-types.ts';
 import { print } from '../framework/io.ts';
-import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
 
 /** Serf's protocol versions; the default is 2, as in Consul 1.21. */
 const RPC = { Default: 2, Min: 2, Max: 3 } as const;

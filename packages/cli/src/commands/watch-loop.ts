@@ -1,6 +1,6 @@
 import { type Backoff, type BlockingQuery, type Clock, followQuery, longestBackoffMs } from '@lictor/base';
-import type { Answer, QueryOptions } from '@lictor/sdk';
-import { indexCursorOf, stringifyJson } from '@lictor/sdk/internal';
+import { type Answer, type QueryOptions, stringifyJson } from '@lictor/sdk';
+import { indexCursorOf } from '@lictor/sdk/internal';
 import { sortMaps } from '../text/go-maps.ts';
 import type { WatchQuery } from './watch-plan.ts';
 

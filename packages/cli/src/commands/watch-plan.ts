@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import { type Answer, eventIndex, type LictorClient, type QueryOptions, type UserEvent } from '@lictor/sdk';
 import { CommandFailure } from '../framework/command.ts';
 

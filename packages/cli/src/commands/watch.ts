@@ -1,8 +1,7 @@
-import type { Answer } from '@lictor/sdk';
-import { systemClock } from '@lictor/protocol/system';
-import { parseBool, stringifyJson } from '@lictor/sdk/internal';
+import { systemClock } from '@lictor/base/system';
+import { type Answer, parseBool, stringifyJson } from '@lictor/sdk';
 import { startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, withErrorPrefix, describeError } from '../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../framework/command.ts';
 import { EXIT } from '../framework/exit-codes.ts';
 import { booleanFlag, listFlag, stringFlag } from '../framework/flag-types.ts';
 import { consistencyOf, serverFlags } from '../framework/http-flags.ts';

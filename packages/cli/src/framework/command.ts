@@ -1,10 +1,10 @@
-import { InputError } from '@lictor/protocol';
+import { InputError } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { goFileError } from './data-source.ts';
 import { EXIT } from './exit-codes.ts';
 import { type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
 import { formatHelp } from './help.ts';
-import { type ClientFlagValues, clientFlags, createHttpClient } from './http-flags.ts';
+import { clientFlags, type ClientFlagValues, createHttpClient } from './http-flags.ts';
 import { type Io, printError } from './io.ts';
 
 /** A subcommand. `run` depends only on its arguments and its Io. */

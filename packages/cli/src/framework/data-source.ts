@@ -2,8 +2,7 @@ import { Buffer } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { messageOf } from '@lictor/base';
-import { InputError } from '@lictor/protocol';
-import { decodeInputText } from '@lictor/protocol/internal';
+import { InputError, decodeInputText } from '@lictor/protocol/internal';
 import type { Io } from './io.ts';
 
 /** Reads the data that an argument contains, or names as `@file`, or `-` for standard input. @throws Error with Consul's text */

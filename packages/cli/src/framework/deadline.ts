@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 
 /** Gives `action` a signal that aborts with `parent` or after `limitMs`. @throws Error that names the limit when the time has run out */
 export async function withDeadline<T>(

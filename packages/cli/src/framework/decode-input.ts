@@ -1,5 +1,4 @@
-import { decode, DecodeError, type schema } from '@lictor/protocol';
-import { type InputDocument, joinInputErrors, locateFaults } from '@lictor/protocol/internal';
+import { decode, DecodeError, type InputDocument, joinInputErrors, locateFaults, type schema } from '@lictor/protocol/internal';
 import { type Io, printError } from './io.ts';
 
 /**

@@ -1,6 +1,5 @@
-import { parseDuration } from '@lictor/protocol';
-import { adviseDuration } from '@lictor/protocol/internal';
-import { parseBool } from '@lictor/sdk/internal';
+import { adviseDuration, parseDuration } from '@lictor/protocol/internal';
+import { parseBool } from '@lictor/sdk';
 import { type Flag, FlagError } from './flags.ts';
 
 const MAX_PORT = 65_535;

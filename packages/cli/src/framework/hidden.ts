@@ -1,4 +1,4 @@
-import type { HiddenShare } from '@lictor/protocol';
+import type { HiddenShare } from '@lictor/protocol/internal';
 import type { QueryMeta } from '@lictor/sdk';
 import { type Io, printError } from './io.ts';
 

@@ -1,6 +1,5 @@
-import { type Consistency, Secret } from '@lictor/protocol';
-import { type ClientConfig, configFromEnvironment, createClient, type LictorClient } from '@lictor/sdk';
-import { readTokenFile } from '@lictor/sdk/internal';
+import { type Consistency, Secret } from '@lictor/protocol/internal';
+import { type ClientConfig, configFromEnvironment, createClient, type LictorClient, readTokenFile } from '@lictor/sdk';
 import { booleanFlag, stringFlag } from './flag-types.ts';
 import type { FlagValues } from './flags.ts';
 import { type Io, printError } from './io.ts';

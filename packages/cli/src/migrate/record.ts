@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { type Random, randomUuid, schema } from '@lictor/protocol';
+import { type Random, randomUuid } from '@lictor/base';
+import { schema } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { inBatches } from './attempt.ts';
 import { CONSISTENT, type Side } from './side.ts';

@@ -1,4 +1,4 @@
-import type { CaRoots } from '@lictor/protocol';
+import type { CaRoots } from '@lictor/protocol/internal';
 import type { Side } from './side.ts';
 import type { Listing, Problem, Task } from './task.ts';
 

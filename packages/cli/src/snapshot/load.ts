@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import { verifyArchive } from '@lictor/server/internal';
 import { withErrorPrefix } from '../framework/command.ts';
 import { goFileError } from '../framework/data-source.ts';

@@ -1,4 +1,4 @@
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import type { Io } from '../framework/io.ts';
 import { runCommandLine } from '../process.ts';
 

@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { serveReplicas } from '@lictor/proxy/internal';
 import { containProxyFaults } from './contain-faults.ts';
 

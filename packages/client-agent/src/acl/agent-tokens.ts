@@ -1,6 +1,6 @@
-import type { RegisterOptions } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Secret } from '@lictor/protocol';
+import type { RegisterOptions } from '@lictor/api/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import type { Secret } from '@lictor/protocol/internal';
 
 type ConfiguredTokens = RuntimeConfig['tokens'];
 type TokenKind = keyof ConfiguredTokens;

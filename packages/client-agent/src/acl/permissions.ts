@@ -1,8 +1,7 @@
-import type { TokenRights } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Authorizer } from '@lictor/mesh';
-import { Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh/internal';
-import type { Secret } from '@lictor/protocol';
+import type { TokenRights } from '@lictor/api/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { type Authorizer, Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh/internal';
+import type { Secret } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from './agent-tokens.ts';
 
 /** Resolves tokens to permissions: the recovery token locally, because only this agent knows it, and all others through the servers. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { LIVENESS_CHECK_ID } from '@lictor/mesh/internal';
-import { type HealthCheck, NO_TOKEN, type Node, type NodeService } from '@lictor/protocol';
+import { type HealthCheck, NO_TOKEN, type Node, type NodeService } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/index.ts';
 import { isSameCheck, isSameService } from './content.ts';
 

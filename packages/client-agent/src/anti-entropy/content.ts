@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { HealthCheck, NodeService, RegisterCheck, RegisterRequest, RegisterService } from '@lictor/protocol';
+import type { HealthCheck, NodeService, RegisterCheck, RegisterRequest, RegisterService } from '@lictor/protocol/internal';
 
 type RegisterServiceBody = NonNullable<RegisterRequest['Service']>;
 

@@ -1,5 +1,5 @@
-import { LictorError } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { FULL_SYNC_INTERVAL_MS, scaleFactor, SyncSchedule } from './schedule.ts';
 

@@ -1,4 +1,5 @@
-import { LictorError, type Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** The interval of Consul's anti-entropy (developer.hashicorp.com/consul/docs/concept/consistency). */
 export const FULL_SYNC_INTERVAL_MS = 60_000;

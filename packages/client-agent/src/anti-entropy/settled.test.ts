@@ -1,5 +1,6 @@
-import { silentLogger, silentMetrics, NO_TOKEN, type ServerRpc } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { NO_TOKEN, type ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { LocalState } from '../local/index.ts';
 import { Syncer } from './syncer.ts';

@@ -1,7 +1,8 @@
 import { FakeServerRpc } from '@lictor/api/internal/testing';
-import { LictorError, NO_TOKEN, silentLogger, silentMetrics } from '@lictor/protocol';
-import { normaliseService } from '@lictor/mesh';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { normaliseService } from '@lictor/mesh/internal';
+import { LictorError, NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { LocalState } from '../local/index.ts';
 import { FakeCatalog, serviceOf } from '../local/testing/harness.ts';

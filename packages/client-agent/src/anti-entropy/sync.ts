@@ -1,13 +1,12 @@
+import type { Logger, Metrics } from '@lictor/base';
 import {
   type CallOptions,
   LictorError,
-  type Logger,
-  type Metrics,
   type RegisterCheck,
   type RegisterRequest,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import type { CheckRecord, LocalState, ServiceRecord } from '../local/index.ts';
 import { compareWithCatalog, type NodeInfo } from './compare.ts';
 import { toRegisterCheck, toRegisterService } from './content.ts';

@@ -1,4 +1,4 @@
-import { LictorError, NO_TOKEN } from '@lictor/protocol';
+import { LictorError, NO_TOKEN } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { checkOf } from '../checks/testing/definitions.ts';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';

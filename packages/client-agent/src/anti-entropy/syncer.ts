@@ -1,7 +1,7 @@
-import { type Backoff, backoffMs, messageOf } from '@lictor/base';
-import { type Clock, type ErrorCode, LictorError, type Random, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, type Clock, messageOf, type Random, type Timer } from '@lictor/base';
+import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
-import { isDenied, syncChanges, syncFull, type SyncDeps } from './sync.ts';
+import { isDenied, syncChanges, type SyncDeps, syncFull } from './sync.ts';
 
 /**
  * The pauses after denied writes, whose cause is often a token or policy that is about to be created. After the last of these retries, only

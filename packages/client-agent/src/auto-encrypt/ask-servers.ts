@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type Logger } from '@lictor/protocol';
+import type { Clock, Logger } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** Limits the time for one server, so that an unreachable one does not delay the next. */
 const TIMEOUT_MS = 10_000;

@@ -1,8 +1,8 @@
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
-import { buildRoot, generatePrivateKey, parseCsr } from '@lictor/pki';
-import { verifyCsr } from '@lictor/pki/internal';
-import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCert, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { buildRoot, generatePrivateKey, parseCsr, verifyCsr } from '@lictor/pki/internal';
+import { type CaRoots, type IssuedCert, LictorError, Secret, type SignedAgentCert } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { AutoEncrypt, enrollAddresses, type EnrolledIdentity } from './auto-encrypt.ts';

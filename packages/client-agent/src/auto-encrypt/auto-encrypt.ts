@@ -1,24 +1,31 @@
-import { type Backoff, backoffMs, type BlockingQuery, followQuery, joinHostPort, longestBackoffMs, parseHostPortOr } from '@lictor/base';
+import {
+  type Backoff,
+  backoffMs,
+  type BlockingQuery,
+  type Clock,
+  followQuery,
+  joinHostPort,
+  type Logger,
+  longestBackoffMs,
+  type Metrics,
+  parseHostPortOr,
+  type Random,
+  type Timer,
+} from '@lictor/base';
 import { plainAddresses } from '@lictor/config/internal';
-import { createCsr, generatePrivateKey, parseCertificate, PkiError, type PrivateKey } from '@lictor/pki';
-import { DEFAULT_PARTITION } from '@lictor/pki/internal';
+import { createCsr, DEFAULT_PARTITION, generatePrivateKey, parseCertificate, PkiError, type PrivateKey } from '@lictor/pki/internal';
 import {
   type CaRoots,
-  type Clock,
   type IssuedCert,
   LictorError,
-  type Logger,
-  type Metrics,
   NO_TOKEN,
-  type Random,
+  pauseBeforeRetry,
   type RpcReply,
   type RpcRequest,
   type Secret,
   type ServerRpc,
   type SignedAgentCert,
-  type Timer,
-} from '@lictor/protocol';
-import { pauseBeforeRetry } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { LeafMachine } from '../leaf/machine.ts';
 import { askServers, type EnrollmentKind } from './ask-servers.ts';
 

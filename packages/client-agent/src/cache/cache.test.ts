@@ -1,6 +1,7 @@
 import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';

@@ -9,13 +9,32 @@ import type {
   LeafRequest,
   TokenRights,
   WatchOptions,
-} from '@lictor/api';
-import { atMostAtATime, type BucketRate, canonicalJson, coalesce, memoised, type Random, sleep, TokenBucket } from '@lictor/base';
-import type { Authorizer } from '@lictor/mesh';
-import { type Clock, LictorError, type Metrics, type RpcRequest, type RpcValue, type ServerRpc, type Timer } from '@lictor/protocol';
-import type { ReadMethod, ReadReply, Subscription } from '@lictor/protocol/internal';
-import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
+} from '@lictor/api/internal';
+import {
+  atMostAtATime,
+  type BucketRate,
+  canonicalJson,
+  type Clock,
+  coalesce,
+  memoised,
+  type Metrics,
+  type Random,
+  sleep,
+  type Timer,
+  TokenBucket,
+} from '@lictor/base';
+import type { Authorizer } from '@lictor/mesh/internal';
+import {
+  LictorError,
+  type ReadMethod,
+  type ReadReply,
+  type RpcRequest,
+  type RpcValue,
+  type ServerRpc,
+  type Subscription,
+} from '@lictor/protocol/internal';
 import { EntryListeners } from './entry-listeners.ts';
+import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { entryKey, isBackgroundType, permissionsKey } from './types.ts';
 
 /** How long a background query blocks, and how long an entry is kept after its last use, as in Consul. */

@@ -1,4 +1,5 @@
-import { type Clock, LictorError } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 
 interface Waiter {
   readonly minIndex: number;

@@ -1,5 +1,5 @@
 import { TEST_META } from '@lictor/api/internal/testing';
-import { LictorError, type QueryMeta } from '@lictor/protocol';
+import { LictorError, type QueryMeta } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
 import { CacheEntry, POLL_MS } from './entry.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Backoff, backoffMs, type Random } from '@lictor/base';
-import type { LictorError, QueryMeta } from '@lictor/protocol';
+import type { LictorError, QueryMeta } from '@lictor/protocol/internal';
 
 /** A refresh that answers sooner than this without a change is followed by a pause, because some reads do not block. */
 export const UNCHANGED_PAUSE_MS = 1_000;

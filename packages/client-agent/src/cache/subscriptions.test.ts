@@ -1,7 +1,7 @@
 import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { LictorError, NO_TOKEN, silentMetrics } from '@lictor/protocol';
-import type { Subscriber } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError, NO_TOKEN, type Subscriber } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
 import { Cache, REFRESH_TTL_MS } from './cache.ts';

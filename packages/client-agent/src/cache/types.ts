@@ -1,5 +1,5 @@
-import type { CacheOptions, CacheType } from '@lictor/api';
-import type { Authorizer } from '@lictor/mesh';
+import type { CacheOptions, CacheType } from '@lictor/api/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
 import type { ReadMethod } from '@lictor/protocol/internal';
 
 /**

@@ -1,4 +1,4 @@
-import type { CacheRequest, CacheType, CacheUpdate, WatchOptions } from '@lictor/api';
+import type { CacheRequest, CacheType, CacheUpdate, WatchOptions } from '@lictor/api/internal';
 import { coalesce } from '@lictor/base';
 import type { Cache } from './cache.ts';
 import { entryKey } from './types.ts';

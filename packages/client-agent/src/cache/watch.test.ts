@@ -1,7 +1,8 @@
-import type { CacheUpdate, WatchOptions } from '@lictor/api';
+import type { CacheUpdate, WatchOptions } from '@lictor/api/internal';
 import { type FakeHandlers, FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { type Clock, LictorError, NO_TOKEN, Secret, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { type Clock, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
 import { Cache, IDLE_TTL_MS } from './cache.ts';

@@ -1,6 +1,7 @@
 import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { type HealthCheck, NO_TOKEN, silentLogger } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { type HealthCheck, NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createMaintenanceRow } from '../local/rows.ts';
 import { aliasStatus, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';

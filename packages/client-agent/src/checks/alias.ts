@@ -1,7 +1,16 @@
-import type { CheckUpdateStatus } from '@lictor/api';
-import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
-import { type Clock, type HealthCheck, type Logger, type Random, type Secret, type ServerRpc, type Timer } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
+import {
+  type Backoff,
+  backoffMs,
+  type BlockingQuery,
+  type Clock,
+  followQuery,
+  type Logger,
+  messageOf,
+  type Random,
+  type Timer,
+} from '@lictor/base';
+import { type HealthCheck, isSameName, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
 /** The status is evaluated again after this time, in case a notification was missed. */

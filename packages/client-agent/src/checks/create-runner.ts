@@ -1,7 +1,7 @@
-import { messageOf } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
+import { type Clock, type Logger, messageOf, type Random } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { checkType } from '@lictor/mesh/internal';
-import { type CheckDefinition, type Clock, LictorError, type Logger, type Random, type Secret, type ServerRpc } from '@lictor/protocol';
+import { type CheckDefinition, LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 import type { CheckTls } from './check-tls.ts';

@@ -1,5 +1,5 @@
 import { type HostPort, joinHostPort, parseHostPort } from '@lictor/base';
-import type { CheckDefinition, ExposePath, NodeService } from '@lictor/protocol';
+import type { CheckDefinition, ExposePath, NodeService } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/state.ts';
 import type { Probe } from './runner.ts';
 

@@ -1,16 +1,15 @@
-import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api';
-import { doneWithin } from '@lictor/base';
+import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api/internal';
+import { doneWithin, type Logger } from '@lictor/base';
 import { isValidCheckStatus, validateCheck } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
   formatDuration,
   type HealthCheck,
   LictorError,
-  type Logger,
   NO_TOKEN,
   type NodeService,
   Secret,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import { createCheckRow, type RowOrigin } from '../local/rows.ts';

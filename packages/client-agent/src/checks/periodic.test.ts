@@ -1,6 +1,6 @@
-import type { CheckUpdateStatus } from '@lictor/api';
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PeriodicCheck, Thresholds } from './periodic.ts';

@@ -1,6 +1,5 @@
-import type { CheckUpdateStatus } from '@lictor/api';
-import { messageOf } from '@lictor/base';
-import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
+import { type Clock, type Logger, messageOf, type Random, type Timer } from '@lictor/base';
 import type { CheckRunner, Probe, Publish } from './runner.ts';
 
 /** The shortest interval; shorter ones are raised to it. */

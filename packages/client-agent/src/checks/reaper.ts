@@ -1,4 +1,5 @@
-import { type Clock, formatDuration, type Logger, type Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import { formatDuration } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/state.ts';
 
 /** The interval between two inspections of the services, as in Consul. */

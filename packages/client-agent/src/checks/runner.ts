@@ -1,4 +1,4 @@
-import type { CheckUpdateStatus } from '@lictor/api';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
 
 /** The result of one probe. */
 export interface ProbeResult {

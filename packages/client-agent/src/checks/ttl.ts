@@ -1,5 +1,5 @@
-import type { CheckUpdateStatus } from '@lictor/api';
-import type { Clock, Logger, Timer } from '@lictor/protocol';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
+import type { Clock, Logger, Timer } from '@lictor/base';
 import type { CheckRunner, Publish } from './runner.ts';
 
 export interface TtlOptions {

@@ -1,6 +1,7 @@
 import { FakeServerRpc, writeReply } from '@lictor/api/internal/testing';
-import { LictorError, Secret } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CoordinateSender, sendIntervalMs } from './coordinate-sender.ts';

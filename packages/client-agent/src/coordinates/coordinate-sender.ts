@@ -1,13 +1,5 @@
-import {
-  type Clock,
-  type Coordinate,
-  LictorError,
-  type Logger,
-  type Random,
-  type Secret,
-  type ServerRpc,
-  type Timer,
-} from '@lictor/protocol';
+import type { Clock, Logger, Random, Timer } from '@lictor/base';
+import { type Coordinate, LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 
 /** The updates that all agents of a datacenter together send in a second, as in Consul. */
 const RATE_PER_SECOND = 64;

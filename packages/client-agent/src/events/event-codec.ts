@@ -1,4 +1,4 @@
-import { type FiredEvent, LictorError } from '@lictor/protocol';
+import { type FiredEvent, LictorError } from '@lictor/protocol/internal';
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /** The line end between head and payload. JSON always escapes it. */

@@ -1,8 +1,9 @@
-import type { PoolEvent } from '@lictor/api';
+import type { PoolEvent } from '@lictor/api/internal';
 import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { Secret, silentLogger } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
-import { normaliseService } from '@lictor/mesh';
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { normaliseService } from '@lictor/mesh/internal';
+import { Secret } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { serviceOf } from '../local/testing/harness.ts';

@@ -1,18 +1,7 @@
-import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api';
-import { messageOf } from '@lictor/base';
+import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api/internal';
+import { type Clock, type Logger, messageOf, type Random, randomUuid } from '@lictor/base';
 import { compileRegex, indexOfEvents, type Regex } from '@lictor/mesh/internal';
-import {
-  type CallOptions,
-  type Clock,
-  type FiredEvent,
-  LictorError,
-  type Logger,
-  type NodeService,
-  type Random,
-  randomUuid,
-  type ServerRpc,
-} from '@lictor/protocol';
-import { EXEC_EVENT } from '@lictor/protocol/internal';
+import { type CallOptions, EXEC_EVENT, type FiredEvent, LictorError, type NodeService, type ServerRpc } from '@lictor/protocol/internal';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 
 /** The number of events that are kept. */

@@ -1,6 +1,6 @@
 import { FakeServerRpc, startTestApi } from '@lictor/api/internal/testing';
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { AgentUserEvents } from './events.ts';
 

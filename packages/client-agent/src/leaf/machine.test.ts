@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LeafMachine } from './machine.ts';

@@ -1,5 +1,4 @@
-import { type Backoff, backoffMs } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Backoff, backoffMs, type Random } from '@lictor/base';
 
 /** A leaf is renewed at a random point in this part of its life, as in Consul. */
 const RENEW_FROM = 0.6;

@@ -1,9 +1,9 @@
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { parseCsr } from '@lictor/pki';
-import { type CaRoots, LictorError, NO_TOKEN, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { parseCsr } from '@lictor/pki/internal';
+import { type CaRoots, isSameName, LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Cache } from '../cache/index.ts';
 import { NO_JITTER } from '../testing/random.ts';

@@ -1,22 +1,11 @@
-import type { AgentCache, CacheOptions, CacheResult, LeafRequest } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
-import {
-  type Clock,
-  type IssuedCert,
-  LictorError,
-  type Logger,
-  type Metrics,
-  NO_TOKEN,
-  type QueryMeta,
-  type Random,
-  type ServerRpc,
-  type Timer,
-} from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
-import { IDLE_TTL_MS, type LeafSource, type ListenOptions, type OnUpdate } from '../cache/index.ts';
+import type { AgentCache, CacheOptions, CacheResult, LeafRequest } from '@lictor/api/internal';
+import type { Clock, Logger, Metrics, Random, Timer } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { foldName, type IssuedCert, LictorError, NO_TOKEN, type QueryMeta, type ServerRpc } from '@lictor/protocol/internal';
 import { EntryListeners } from '../cache/entry-listeners.ts';
-import { createSigningQueue, issueLeaf, type IssueRequest } from './signing.ts';
+import { IDLE_TTL_MS, type LeafSource, type ListenOptions, type OnUpdate } from '../cache/index.ts';
 import { LeafMachine } from './machine.ts';
+import { createSigningQueue, issueLeaf, type IssueRequest } from './signing.ts';
 
 /** The interval at which wall-clock times are compared. A timer for three days would not advance while a laptop sleeps. */
 const TICK_MS = 5_000;

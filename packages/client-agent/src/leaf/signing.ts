@@ -1,8 +1,6 @@
 import { atMostAtATime, type InTurn } from '@lictor/base';
-import { createCsr, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki';
-import { DEFAULT_PARTITION } from '@lictor/pki/internal';
-import { type CaRoots, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import { createCsr, DEFAULT_PARTITION, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki/internal';
+import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 
 /**
  * The signing requests that one agent runs at a time. At its default rate the leader queues 25 requests and refuses further ones, so this

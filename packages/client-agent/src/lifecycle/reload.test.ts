@@ -1,6 +1,5 @@
-import { ConfigError } from '@lictor/config';
 import { createTestConfig, loadTexts } from '@lictor/config/internal/testing';
-import { NO_TOKEN } from '@lictor/protocol';
+import { InputError, NO_TOKEN } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 
@@ -61,7 +60,7 @@ describe('reloading', () => {
 
   it('changes nothing when a file is invalid, and names the place', async () => {
     const test = await start();
-    test.nextConfig = new ConfigError('bad', { file: '/x.hcl', line: 3, key: 'service.prot' });
+    test.nextConfig = new InputError('bad', { file: '/x.hcl', line: 3, key: 'service.prot' });
     await expect(test.agent.lifecycle.reload()).rejects.toThrow('Failed to reload config: /x.hcl:3: service.prot: bad');
     test.nextConfig = createTestConfig({
       services: [serviceOf({ name: 'new' }), serviceOf({ name: 'bad', check: { args: ['x'], interval: '1s' } })],

@@ -1,15 +1,14 @@
-import type { AgentLifecycle } from '@lictor/api';
-import { type AgentTls, ConfigError, type RuntimeConfig } from '@lictor/config';
-import { findIgnoredKeys, mergeReloaded } from '@lictor/config/internal';
-import { validateService } from '@lictor/mesh';
-import { validateCheck } from '@lictor/mesh/internal';
-import { LictorError, type Logger } from '@lictor/protocol';
+import type { AgentLifecycle } from '@lictor/api/internal';
+import type { Logger } from '@lictor/base';
+import { type AgentTls, findIgnoredKeys, mergeReloaded, type RuntimeConfig } from '@lictor/config/internal';
+import { validateCheck, validateService } from '@lictor/mesh/internal';
+import { InputError, LictorError } from '@lictor/protocol/internal';
 import { checkRunnable } from '../checks/index.ts';
 
 export interface LifecycleDeps {
   readonly logger: Logger;
   running(): RuntimeConfig;
-  /** Loads the configuration from flags and files again. @throws ConfigError */
+  /** Loads the configuration from flags and files again. @throws InputError */
   load(): RuntimeConfig;
   /** Reads the configured TLS files. @throws LictorError */
   loadTls(config: RuntimeConfig): AgentTls;
@@ -78,7 +77,7 @@ export class Lifecycle implements AgentLifecycle {
     try {
       return this.#deps.load();
     } catch (error) {
-      if (!(error instanceof ConfigError)) throw error;
+      if (!(error instanceof InputError)) throw error;
       throw notReloaded(error.detail, error);
     }
   }

@@ -1,6 +1,5 @@
 import { assignCheckIds, defaultSidecarChecks } from '@lictor/mesh/internal';
-import { checkDefinition, type HealthCheck, schema } from '@lictor/protocol';
-import { healthCheck, nodeService } from '@lictor/protocol/internal';
+import { checkDefinition, type HealthCheck, healthCheck, nodeService, schema } from '@lictor/protocol/internal';
 import { createCheckRow } from '../local/rows.ts';
 import type { StoredCheck, StoredCheckState, StoredRows, StoredService } from './persistence.ts';
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckUpdateStatus } from '@lictor/api';
-import { isObject, isShortage, messageOf } from '@lictor/base';
+import type { CheckUpdateStatus } from '@lictor/api/internal';
+import { isObject, isShortage, type Logger, messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import { type CheckDefinition, type HealthCheck, LictorError, type Logger, type NodeService } from '@lictor/protocol';
+import { type CheckDefinition, type HealthCheck, LictorError, type NodeService } from '@lictor/protocol/internal';
 import { DurableFiles } from './durable-files.ts';
 
 export interface StoredService {

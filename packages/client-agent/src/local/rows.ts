@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { checkType, emptyCheckRow, NODE_MAINTENANCE_ID, serviceMaintenanceId } from '@lictor/mesh/internal';
-import { type CheckDefinition, type CheckStatus, formatDuration, type HealthCheck, type NodeService } from '@lictor/protocol';
+import { type CheckDefinition, type CheckStatus, formatDuration, type HealthCheck, type NodeService } from '@lictor/protocol/internal';
 
 const FAMILY_TAGS = { ipv4: ['lan_ipv4', 'wan_ipv4'], ipv6: ['lan_ipv6', 'wan_ipv6'] } as const;
 

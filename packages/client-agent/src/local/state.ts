@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { CheckUpdateStatus, RegisterOptions } from '@lictor/api';
-import type { HostPort } from '@lictor/base';
-import type { CheckDefinition, Clock, HealthCheck, NodeService, Random, Secret, Timer } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import type { CheckUpdateStatus, RegisterOptions } from '@lictor/api/internal';
+import type { Clock, HostPort, Random, Timer } from '@lictor/base';
+import { type CheckDefinition, type HealthCheck, isSameName, type NodeService, type Secret } from '@lictor/protocol/internal';
 
 /**
  * A service of this agent and its sync state.

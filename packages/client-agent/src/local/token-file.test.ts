@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { Secret } from '@lictor/protocol';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { MemoryLogger } from '@lictor/base/testing';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openAgentTokens } from './token-file.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { isObject } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import { LictorError, type Logger, Secret } from '@lictor/protocol';
+import { isObject, type Logger } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
 import { DurableFiles } from './durable-files.ts';
 

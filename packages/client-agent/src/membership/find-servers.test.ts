@@ -1,6 +1,7 @@
-import type { AgentPool } from '@lictor/api';
-import { type Member, type MemberStatus, silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import type { AgentPool } from '@lictor/api/internal';
+import { silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { Member, MemberStatus } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../testing/pool.ts';
 import { NO_JITTER } from '../testing/random.ts';

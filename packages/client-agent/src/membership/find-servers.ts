@@ -1,7 +1,6 @@
-import type { AgentPool } from '@lictor/api';
-import { backoffMs, type Random } from '@lictor/base';
+import type { AgentPool } from '@lictor/api/internal';
+import { backoffMs, type Clock, type Logger, type Random, type Timer } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import type { Clock, Logger, Timer } from '@lictor/protocol';
 import { isServerMember } from '@lictor/protocol/internal';
 import { joinTargets, type JoinTargetsDeps } from './join-targets.ts';
 

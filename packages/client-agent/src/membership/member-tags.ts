@@ -1,5 +1,5 @@
-import type { RuntimeConfig } from '@lictor/config';
-import { formatDuration } from '@lictor/protocol';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { formatDuration } from '@lictor/protocol/internal';
 
 /** This agent's Serf tags in the LAN or the WAN pool, as in Consul. `buildTag` has the form `1.21.0dev:`. */
 export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string): Readonly<Record<string, string>> {

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
+import { silentLogger } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { silentLogger } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
 import { describe, expect, it } from 'vitest';
 import { testMember, testPool } from '../testing/pool.ts';
 import { AgentMembership } from './membership.ts';

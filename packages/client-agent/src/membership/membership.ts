@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
-import type { AgentMember, AgentPool, AgentPools, Membership, PoolCoordinate, PoolMember } from '@lictor/api';
-import { joinHostPort, parseHostPortOr } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import { type Clock, type Coordinate, LictorError, type Logger } from '@lictor/protocol';
+import type { AgentMember, AgentPool, AgentPools, Membership, PoolCoordinate, PoolMember } from '@lictor/api/internal';
+import { type Clock, joinHostPort, type Logger, parseHostPortOr } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { type Coordinate, LictorError } from '@lictor/protocol/internal';
 import { dialErrorText, timeoutText } from '../checks/probes/go-errors.ts';
 import { memberName, memberTags } from './member-tags.ts';
 

@@ -1,5 +1,5 @@
-import type { PoolJoin } from '@lictor/api';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import type { PoolJoin } from '@lictor/api/internal';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
 import { retryJoin, type RetryJoinDeps } from './retry-join.ts';

@@ -1,9 +1,7 @@
-import type { AgentPool } from '@lictor/api';
-import { backoffMs, type Random } from '@lictor/base';
+import type { AgentPool } from '@lictor/api/internal';
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import type { JoinConfig } from '@lictor/config';
-import { plainAddresses } from '@lictor/config/internal';
-import { type Clock, type Logger, sleep } from '@lictor/protocol';
+import { type JoinConfig, plainAddresses } from '@lictor/config/internal';
 import { joinTargets, type JoinTargetsDeps } from './join-targets.ts';
 
 export interface RetryJoinDeps extends JoinTargetsDeps {

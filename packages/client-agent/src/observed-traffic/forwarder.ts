@@ -1,7 +1,7 @@
-import type { TrafficMeters } from '@lictor/api';
+import type { TrafficMeters } from '@lictor/api/internal';
+import type { Clock, Logger } from '@lictor/base';
 import { type ReportDelivery, TrafficMeter } from '@lictor/mesh/internal';
-import { type Clock, LictorError, type Logger, type Secret, type ServerRpc } from '@lictor/protocol';
-import type { TrafficReport } from '@lictor/protocol/internal';
+import { LictorError, type Secret, type ServerRpc, type TrafficReport, UnknownMethodError } from '@lictor/protocol/internal';
 
 const MAX_TOKENS = 10_000;
 const SWEEP_INTERVAL_MS = 60_000;
@@ -58,7 +58,7 @@ export class TrafficForwarder implements TrafficMeters {
     } catch (thrown) {
       const { code, message } = LictorError.from(thrown);
       this.#deps.logger.debug('failed to report traffic', { error: message });
-      if (message.startsWith('unknown RPC method')) return 'unsupported';
+      if (thrown instanceof UnknownMethodError) return 'unsupported';
       if (code === 'permission-denied' || code === 'invalid-argument') return 'refused';
       throw thrown;
     }

@@ -1,7 +1,7 @@
+import { seededRandom, silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { tapMarkOf } from '@lictor/mesh/internal';
-import { type CallOptions, LictorError, Secret, type ServerRpc, silentLogger } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { type CallOptions, LictorError, type ProxySnapshot, Secret, type ServerRpc, UnknownMethodError } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TapFollower } from './tap-follower.ts';
 
@@ -81,7 +81,7 @@ describe('TapFollower', () => {
   it('asks a server that cannot tap once a minute', async () => {
     const { clock, addProxy, openCalls, answer } = start();
     addProxy('api');
-    await answer('Tap.Marks', new LictorError('invalid-argument', 'unknown RPC method: Tap.Marks'));
+    await answer('Tap.Marks', new UnknownMethodError('Tap.Marks'));
     await clock.advance(59_999);
     expect(await openCalls()).toEqual([]);
     await clock.advance(1);

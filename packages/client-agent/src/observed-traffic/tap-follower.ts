@@ -1,7 +1,15 @@
-import { type Backoff, backoffMs, type BlockingQuery, followQuery } from '@lictor/base';
+import { type Backoff, backoffMs, type BlockingQuery, type Clock, followQuery, type Logger, type Random } from '@lictor/base';
 import { tapMarkOf, tappedInstanceOf } from '@lictor/mesh/internal';
-import { type CallOptions, type Clock, LictorError, type Logger, type Random, type ServerRpc } from '@lictor/protocol';
-import type { ProxySnapshot, ProxyTapOrder, ReadReply, TapOrder } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  LictorError,
+  type ProxySnapshot,
+  type ProxyTapOrder,
+  type ReadReply,
+  type ServerRpc,
+  type TapOrder,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import type { ReadTaps, SnapshotTaps, TappedProxy } from '../proxy-snapshot/source.ts';
 
 /** The pauses after failures stay short, because a reader waits for them after an election. */
@@ -121,7 +129,7 @@ export class TapFollower implements SnapshotTaps {
         const { message } = LictorError.from(thrown);
         logger.debug('failed to follow taps', { error: message });
         onList([]);
-        return message.startsWith('unknown RPC method') ? OLD_SERVER_PAUSE_MS : backoffMs(RETRY, failures - 1, random);
+        return thrown instanceof UnknownMethodError ? OLD_SERVER_PAUSE_MS : backoffMs(RETRY, failures - 1, random);
       },
     };
     for await (const { answer, isNews } of followQuery(query, clock, signal)) if (isNews && !signal.aborted) onList(answer.value);

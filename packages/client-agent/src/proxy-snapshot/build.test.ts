@@ -1,9 +1,8 @@
-import type { CacheType } from '@lictor/api';
+import type { CacheType } from '@lictor/api/internal';
 import { runToEnd } from '@lictor/base';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { compileChain } from '@lictor/mesh';
-import { decode, LictorError, type NodeService, NO_TOKEN } from '@lictor/protocol';
-import { nodeService, type ProxySnapshot } from '@lictor/protocol/internal';
+import { compileChain } from '@lictor/mesh/internal';
+import { decode, LictorError, NO_TOKEN, type NodeService, nodeService, type ProxySnapshot } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { WatchedRead } from '../cache/index.ts';
 import { buildSnapshot } from './build.ts';

@@ -1,14 +1,13 @@
 import { sameValue, type Steps } from '@lictor/base';
 import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
-import { type ExposePath, type NodeService, WILDCARD } from '@lictor/protocol';
-import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type ExposePath, type NodeService, type ProxySnapshot, type UpstreamSnapshot, WILDCARD } from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
 import { readDenied } from './denied.ts';
 import { localityOf } from './endpoints.ts';
 import { gatewayAddresses, type GatewayPart, readGateway } from './gateway.ts';
 import { type CompletedProxy, readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
-import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
 import { isSet, readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
 import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';

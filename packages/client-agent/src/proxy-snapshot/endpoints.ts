@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { sameValue } from '@lictor/base';
-import type { CheckServiceNode } from '@lictor/protocol';
-import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
+import type { CheckServiceNode, MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
 /** The instances of a target, each list sorted by id. Only the healthy ones may be called. */
 export interface EndpointsByHealth {

@@ -1,8 +1,14 @@
-import { type ChainLoadBalancer, type ChainTarget, type ConfigEntry, parseDuration } from '@lictor/protocol';
-import { foldName, type GatewayTarget } from '@lictor/protocol/internal';
+import {
+  type ChainLoadBalancer,
+  type ChainTarget,
+  type ConfigEntry,
+  foldName,
+  type GatewayTarget,
+  parseDuration,
+} from '@lictor/protocol/internal';
 import { type EndpointsByHealth, NO_ENDPOINTS } from './endpoints.ts';
 import { readMeshInstances, readOwnInstances } from './instances.ts';
-import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
 import { isUnanswered, type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 type Resolver = ConfigEntry & {

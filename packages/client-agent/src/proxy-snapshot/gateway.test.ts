@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { nodeService } from '@lictor/protocol/internal';
+import { decode, nodeService } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { gatewayAddresses } from './gateway.ts';
 

@@ -1,6 +1,5 @@
 import { OpaqueConfig } from '@lictor/mesh/internal';
-import type { IssuedCert, NodeService } from '@lictor/protocol';
-import type { EdgeKind, GatewayAddress, GatewaySnapshot } from '@lictor/protocol/internal';
+import type { EdgeKind, GatewayAddress, GatewaySnapshot, IssuedCert, NodeService } from '@lictor/protocol/internal';
 import { readExposedServers, readPassthroughs } from './mesh-gateway.ts';
 import { readPeeringPart } from './peering-gateway.ts';
 import { allReady, mapReady, PENDING, type ReadResult } from './read-result.ts';

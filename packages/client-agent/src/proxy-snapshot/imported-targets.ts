@@ -1,7 +1,7 @@
-import { compileChain } from '@lictor/mesh';
-import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService } from '@lictor/protocol';
+import { compileChain } from '@lictor/mesh/internal';
+import type { ChainOverrides, ChainTarget, ConfigEntry, DiscoveryChain, ImportedService } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS } from './endpoints.ts';
-import { readMeshGateways, gatewaysFor } from './mesh-gateway.ts';
+import { gatewaysFor, readMeshGateways } from './mesh-gateway.ts';
 import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 
 /** The chain of an upstream that names a peer. It has one target and the exporter's protocol, because local config entries do not apply to it. */

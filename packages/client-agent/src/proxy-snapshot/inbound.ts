@@ -1,7 +1,6 @@
 import { splitDefaultRule } from '@lictor/mesh/internal';
-import type { ConfigEntry, Intention } from '@lictor/protocol';
-import type { InboundSnapshot } from '@lictor/protocol/internal';
-import { allReady, mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol/internal';
+import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
 import { isUnanswered, readEntry, readyOrFallback, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 type InboundRules = Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'Audit' | 'JwtProviders'>;

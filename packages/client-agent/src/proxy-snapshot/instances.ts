@@ -1,6 +1,6 @@
 import { memoised } from '@lictor/base';
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { ChainTarget, CheckServiceNode } from '@lictor/protocol';
+import type { ChainTarget, CheckServiceNode } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, isHealthy } from './endpoints.ts';
 import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 

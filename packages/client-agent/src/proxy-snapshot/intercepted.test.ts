@@ -1,6 +1,5 @@
-import { compileChain } from '@lictor/mesh';
-import { type CheckServiceNode, decode, type DiscoveryChain } from '@lictor/protocol';
-import { nodeService } from '@lictor/protocol/internal';
+import { compileChain } from '@lictor/mesh/internal';
+import { type CheckServiceNode, decode, type DiscoveryChain, nodeService } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type Claimant, settleIntercepted } from './intercepted.ts';
 

@@ -1,8 +1,15 @@
 import { isIP } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import { canonicalHost, INTERCEPT_TAGS, PARTLY_MESHED_META } from '@lictor/mesh/internal';
-import type { CheckServiceNode, DiscoveryChain, ServiceAddress } from '@lictor/protocol';
-import { type InterceptedPort, isSameName, type SidecarSnapshot, upstreamId } from '@lictor/protocol/internal';
+import {
+  type CheckServiceNode,
+  type DiscoveryChain,
+  type InterceptedPort,
+  isSameName,
+  type ServiceAddress,
+  type SidecarSnapshot,
+  upstreamId,
+} from '@lictor/protocol/internal';
 
 /** An upstream of a transparent proxy, with its instances in any state of health. */
 export interface Claimant {

@@ -1,9 +1,8 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { CheckServiceNode, NodeService } from '@lictor/protocol';
-import type { GatewayTarget } from '@lictor/protocol/internal';
+import type { CheckServiceNode, GatewayTarget, NodeService } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, joinEndpoints, NO_ENDPOINTS } from './endpoints.ts';
 import { gatewayTarget, namedTarget, type NamedTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
-import { allReady, mapReady, PENDING, ready, type ReadResult } from './read-result.ts';
+import { allReady, mapReady, PENDING, type ReadResult, ready } from './read-result.ts';
 import { type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 /** A node with any other name could be taken for a wildcard, or make Envoy refuse the whole listener. */

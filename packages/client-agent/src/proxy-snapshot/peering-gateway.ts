@@ -1,10 +1,18 @@
 import { parseHostPort, runToEnd } from '@lictor/base';
 import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
-import { type ExportedService, type IssuedCert, parseDuration, type PeeringRoutes } from '@lictor/protocol';
-import { exportedServiceSni, type GatewayExport, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import {
+  type ExportedService,
+  exportedServiceSni,
+  type GatewayExport,
+  type IssuedCert,
+  parseDuration,
+  type PeeringRoutes,
+  upstreamId,
+  type UpstreamSnapshot,
+} from '@lictor/protocol/internal';
 import { NO_ENDPOINTS } from './endpoints.ts';
 import { type NamedTarget, namedTarget } from './gateway-targets.ts';
-import { allReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { allReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
 import { readyOrFallback, readyOrThrow, type SnapshotReads } from './reads.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 

@@ -1,11 +1,10 @@
-import type { SnapshotOptions } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
+import type { SnapshotOptions } from '@lictor/api/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { isAclOutage, isTokenNotFound } from '@lictor/mesh/internal';
-import type { ConfigEntry, ErrorCode, LictorError } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ConfigEntry, ErrorCode, LictorError, ProxySnapshot } from '@lictor/protocol/internal';
 import type { Reuse, WatchedRead } from '../cache/index.ts';
 import type { Omissions } from './omissions.ts';
-import { PENDING, ready, type ReadResult } from './read-result.ts';
+import { PENDING, type ReadResult, ready } from './read-result.ts';
 
 /** The access to the cache and the settings with which one build of a snapshot reads its parts. */
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {

@@ -1,7 +1,16 @@
 import { memoised, SharedResults } from '@lictor/base';
 import { meshSchema } from '@lictor/mesh/internal';
-import { type CheckServiceNode, decode, type DiscoveryChain, type ExposePath } from '@lictor/protocol';
-import { foldName, type ProxySnapshot, type SidecarSnapshot, type StrictService, upstreamId } from '@lictor/protocol/internal';
+import {
+  type CheckServiceNode,
+  decode,
+  type DiscoveryChain,
+  type ExposePath,
+  foldName,
+  type ProxySnapshot,
+  type SidecarSnapshot,
+  type StrictService,
+  upstreamId,
+} from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
 import { type Claimant, settleIntercepted } from './intercepted.ts';
 import type { SnapshotReads } from './reads.ts';

@@ -1,9 +1,16 @@
-import type { ProxySnapshots, SnapshotOptions } from '@lictor/api';
-import { runToEnd, SharedResults, type Steps } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
+import type { ProxySnapshots, SnapshotOptions } from '@lictor/api/internal';
+import { type Logger, runToEnd, SharedResults, type Steps } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { catalogProxyOf } from '@lictor/mesh/internal';
-import { decode, LictorError, type Logger, type NodeService, type Secret } from '@lictor/protocol';
-import { nodeService, type ProxySnapshot, type ProxySnapshotRequest } from '@lictor/protocol/internal';
+import {
+  decode,
+  LictorError,
+  type NodeService,
+  nodeService,
+  type ProxySnapshot,
+  type ProxySnapshotRequest,
+  type Secret,
+} from '@lictor/protocol/internal';
 import { type Cache, watchReads } from '../cache/index.ts';
 import { exposedChecksOf } from '../checks/index.ts';
 import type { LocalState } from '../local/index.ts';

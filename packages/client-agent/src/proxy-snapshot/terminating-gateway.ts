@@ -1,6 +1,5 @@
 import { destinationOf, destinationServerName } from '@lictor/mesh/internal';
-import type { GatewayService } from '@lictor/protocol';
-import { exportedServiceSni, type ExternalDestination, type TerminatedService } from '@lictor/protocol/internal';
+import { exportedServiceSni, type ExternalDestination, type GatewayService, type TerminatedService } from '@lictor/protocol/internal';
 import { type NamedTarget, namedTarget, prepareTargets, readServiceTargets, settleTargets, type TargetReads } from './gateway-targets.ts';
 import { readInbound } from './inbound.ts';
 import { allReady, mapReady, PENDING, type ReadResult, valueOr } from './read-result.ts';

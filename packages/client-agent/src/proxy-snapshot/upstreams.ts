@@ -1,13 +1,22 @@
 import { parseHostPortOr, type Steps } from '@lictor/base';
-import { compileChain } from '@lictor/mesh';
-import { CLIENT_CERT_HEADER, translateCheckedInstances, wantsGateway } from '@lictor/mesh/internal';
-import type { ChainOverrides, ChainTarget, DiscoveryChain, ImportedService, PreparedQueryResult } from '@lictor/protocol';
-import { type BackendSettings, type MeshEndpoint, upstreamId, type UpstreamName, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { CLIENT_CERT_HEADER, compileChain, translateCheckedInstances, wantsGateway } from '@lictor/mesh/internal';
+import {
+  type BackendSettings,
+  type ChainOverrides,
+  type ChainTarget,
+  type DiscoveryChain,
+  type ImportedService,
+  type MeshEndpoint,
+  type PreparedQueryResult,
+  upstreamId,
+  type UpstreamName,
+  type UpstreamSnapshot,
+} from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS, pinEndpoint } from './endpoints.ts';
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';
-import { readMeshGateways, gatewaysFor } from './mesh-gateway.ts';
-import { mapReady, PENDING, ready, type ReadResult, valueOr } from './read-result.ts';
+import { gatewaysFor, readMeshGateways } from './mesh-gateway.ts';
+import { mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
 import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */

@@ -1,5 +1,5 @@
 import { PassThrough, Readable } from 'node:stream';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { inPieces, PIECE_BYTES, truncateOutput } from './output.ts';
 

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
-import { type KvEntry, LictorError, Secret } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { type KvEntry, LictorError, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
 import type { StartProgram } from './program.ts';
 import { MAX_JOBS, RemoteExec } from './remote-exec.ts';

@@ -1,16 +1,19 @@
-import { messageOf } from '@lictor/base';
+import { type Clock, type Logger, messageOf } from '@lictor/base';
 import {
-  type Clock,
   type Consistency,
   decode,
+  EXEC_KEYS,
+  type ExecEvent,
+  execEvent,
+  execFolder,
+  type ExecJob,
+  execJob,
   type FiredEvent,
   LictorError,
-  type Logger,
   type schema,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
-import { EXEC_KEYS, type ExecEvent, type ExecJob, execEvent, execFolder, execJob } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { inPieces, truncateOutput } from './output.ts';
 import type { JobProgram, StartProgram } from './program.ts';
 

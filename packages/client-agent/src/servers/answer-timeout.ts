@@ -1,5 +1,5 @@
-import { type CallOptions, type Clock, LictorError, type RpcMethod } from '@lictor/protocol';
-import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
+import type { Clock } from '@lictor/base';
+import { type CallOptions, LictorError, type RpcMethod, type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 
 /** Servers extend the wait of a blocking query by up to this fraction, as in Consul. */
 const JITTER_FRACTION = 16;

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Random, Timer } from '@lictor/base';
 
 /** A server of this datacenter that the agent has found. */
 export interface KnownServer {

@@ -1,25 +1,19 @@
-import { TokenBucket } from '@lictor/base';
+import { type Clock, type Logger, type Metrics, type Random, TokenBucket } from '@lictor/base';
 import {
   type CallOptions,
-  type Clock,
-  LictorError,
-  type Logger,
-  type Metrics,
-  type Random,
-  type RpcMethod,
-  type RpcReply,
-  type RpcRequest,
-  type ServerRpc,
-} from '@lictor/protocol';
-import {
   isRetryElsewhere,
   isRetryLater,
+  LictorError,
   mayRepeat,
   METHODS,
   pauseAfterRefusalsMs,
   pauseBeforeRetry,
   RetryBudget,
   type RetryBudgetOptions,
+  type RpcMethod,
+  type RpcReply,
+  type RpcRequest,
+  type ServerRpc,
 } from '@lictor/protocol/internal';
 import { answerTimeoutMs, callWithin } from './answer-timeout.ts';
 import type { ServerList } from './server-list.ts';

@@ -1,6 +1,6 @@
-import { LictorError, silentLogger, silentMetrics } from '@lictor/protocol';
-import { retryElsewhere, retryLater } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError, retryElsewhere, retryLater } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type KnownServer, ServerList } from './server-list.ts';
 import { ServerRouter } from './server-router.ts';

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { LocalChecks, LocalServices } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
-import { type CheckDefinition, LictorError, type Logger, NO_TOKEN, Secret, type ServiceDefinition } from '@lictor/protocol';
+import type { LocalChecks, LocalServices } from '@lictor/api/internal';
+import type { Logger } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { type CheckDefinition, LictorError, NO_TOKEN, Secret, type ServiceDefinition } from '@lictor/protocol/internal';
 
 export interface ConfigRegistrationDeps {
   readonly services: LocalServices;

@@ -1,12 +1,12 @@
-import type { EffectiveService, TokenRights } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
+import type { EffectiveService, TokenRights } from '@lictor/api/internal';
+import type { Clock } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh/internal';
-import type { Clock, NodeService, Secret } from '@lictor/protocol';
-import type { ResolvedServiceConfig } from '@lictor/protocol/internal';
+import type { NodeService, ResolvedServiceConfig, Secret } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { type Cache, watchReads } from '../cache/index.ts';
-import { hashService } from './service-hash.ts';
 import type { LocalState } from '../local/state.ts';
+import { hashService } from './service-hash.ts';
 
 export interface EffectiveDeps {
   readonly state: LocalState;

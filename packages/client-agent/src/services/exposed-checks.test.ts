@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NO_TOKEN } from '@lictor/protocol';
+import { NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAgent, serviceOf } from '../local/testing/harness.ts';
 

@@ -1,7 +1,7 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { Logger } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { mergeServiceConfig } from '@lictor/mesh/internal';
-import type { Logger, NodeService } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { isSameName, type NodeService } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from '../acl/index.ts';
 import { type Cache, type WatchedRead, watchReads } from '../cache/index.ts';
 import { checkedPathOf } from '../checks/index.ts';

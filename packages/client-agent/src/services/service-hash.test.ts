@@ -1,8 +1,8 @@
-import { normaliseService } from '@lictor/mesh';
-import type { NodeService } from '@lictor/protocol';
+import { normaliseService } from '@lictor/mesh/internal';
+import type { NodeService } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { hashService } from './service-hash.ts';
 import { serviceOf } from '../local/testing/harness.ts';
+import { hashService } from './service-hash.ts';
 
 function service(fields: Readonly<Record<string, unknown>>): NodeService {
   return normaliseService(serviceOf(fields)).service;

@@ -1,7 +1,5 @@
 import { goHash } from '@lictor/mesh/internal';
-import type { NodeService } from '@lictor/protocol';
-import { nodeService } from '@lictor/protocol/internal';
-import { type SchemaField, type SchemaType, typeOf } from '@lictor/protocol/schema';
+import { type NodeService, nodeService, type SchemaField, type SchemaType, typeOf } from '@lictor/protocol/internal';
 
 const { hashBoolean, hashInteger, hashJson, hashList, hashMap, hashNil, hashString, hashStruct } = goHash;
 

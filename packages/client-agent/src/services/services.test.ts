@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 

@@ -1,22 +1,23 @@
-import type { EffectiveService, LocalServices, RegisterOptions } from '@lictor/api';
-import type { RuntimeConfig } from '@lictor/config';
-import { type NormalisedService, normaliseService, validateService } from '@lictor/mesh';
-import { assignCheckIds, expandSidecar, NODE_MAINTENANCE_ID, serviceMaintenanceId, sidecarId } from '@lictor/mesh/internal';
+import type { EffectiveService, LocalServices, RegisterOptions } from '@lictor/api/internal';
+import type { Logger } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import {
-  type CheckDefinition,
-  LictorError,
-  type Logger,
-  type NodeService,
-  NO_TOKEN,
-  Secret,
-  type ServiceDefinition,
-} from '@lictor/protocol';
+  assignCheckIds,
+  expandSidecar,
+  NODE_MAINTENANCE_ID,
+  type NormalisedService,
+  normaliseService,
+  serviceMaintenanceId,
+  sidecarId,
+  validateService,
+} from '@lictor/mesh/internal';
+import { type CheckDefinition, LictorError, NO_TOKEN, type NodeService, Secret, type ServiceDefinition } from '@lictor/protocol/internal';
 import { type CheckManager, checkRunnable } from '../checks/index.ts';
-import type { EffectiveServices } from './effective.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import { createMaintenanceRow, withFamilyAddresses } from '../local/rows.ts';
-import { SidecarPorts } from './sidecar-ports.ts';
 import type { LocalState } from '../local/state.ts';
+import type { EffectiveServices } from './effective.ts';
+import { SidecarPorts } from './sidecar-ports.ts';
 
 const DNS_LABEL = /^[a-zA-Z0-9-]+$/;
 

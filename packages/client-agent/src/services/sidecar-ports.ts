@@ -1,5 +1,5 @@
 import { allocateSidecarPort } from '@lictor/mesh/internal';
-import type { NodeService } from '@lictor/protocol';
+import type { NodeService } from '@lictor/protocol/internal';
 import type { LocalStore } from '../local/persistence.ts';
 
 /**

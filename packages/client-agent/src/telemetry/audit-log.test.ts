@@ -2,11 +2,12 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AuditedCall } from '@lictor/api/internal';
-import { Secret, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ApiAuditLog, type ApiAuditDeps } from './audit-log.ts';
+import { type ApiAuditDeps, ApiAuditLog } from './audit-log.ts';
 
 const CALL: AuditedCall = {
   protocol: 'http',

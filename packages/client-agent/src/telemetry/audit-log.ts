@@ -1,8 +1,7 @@
-import type { TokenRights } from '@lictor/api';
-import type { ApiAudit, AuditedCall, AuditedResult, AuditEntry } from '@lictor/api/internal';
-import { messageOf, randomUuid } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import { type Clock, LictorError, type Logger, type Metrics, type Random, type Secret } from '@lictor/protocol';
+import type { ApiAudit, AuditedCall, AuditedResult, AuditEntry, TokenRights } from '@lictor/api/internal';
+import { type Clock, type Logger, messageOf, type Metrics, type Random, randomUuid } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { LictorError, type Secret } from '@lictor/protocol/internal';
 import type { LossListener } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
 import type { LogWriter } from './log-hub.ts';

@@ -1,4 +1,5 @@
-import { CONFIG_ENTRY_KINDS, type MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
+import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
 
 /**
  * Counters and samples start at 0. A gauge is of one of three kinds:

@@ -1,5 +1,5 @@
-import { type Metrics, silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { type Metrics, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { HostMetrics, type HostReader } from './host.ts';
 

@@ -1,7 +1,6 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { cpus, freemem, totalmem, uptime } from 'node:os';
-import { messageOf } from '@lictor/base';
-import type { Clock, Logger, Metrics, Timer } from '@lictor/protocol';
+import { type Clock, type Logger, messageOf, type Metrics, type Timer } from '@lictor/base';
 
 /** The time that one processor has spent in each state since the host started, in any unit. `total` includes all other states. */
 export type CpuTimes = Readonly<Record<'user' | 'system' | 'idle' | 'iowait' | 'total', number>>;

@@ -1,9 +1,9 @@
 import { get } from 'node:http';
 import { createGunzip } from 'node:zlib';
 import { readReply, startTestApi, type TestApi } from '@lictor/api/internal/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { Secret } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LogHub } from './log-hub.ts';
 import { MetricsRegistry } from './registry.ts';

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatInterval } from './interval.ts';
-import { Interval } from './interval.ts';
+import { formatInterval, Interval } from './interval.ts';
 
 it('formatInterval prints an interval as go-metrics does on SIGUSR1', () => {
   const interval = new Interval(0);

@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
 import { Aggregate, MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
 
 /** The JSON of one interval in go-metrics' form, which /v1/agent/metrics answers. */

@@ -1,5 +1,5 @@
 import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { LineQueue, type LossListener } from './line-queue.ts';
 import { LogFileNames } from './log-file-names.ts';
 import type { LogWriter } from './log-hub.ts';

@@ -1,6 +1,6 @@
-import type { LogStream } from '@lictor/api';
+import type { LogStream } from '@lictor/api/internal';
+import type { Clock, LogFields, Logger, LogLevel } from '@lictor/base';
 import { escapeControls, formatLogText, formatLogTime, jsonFields, type LogRecord } from '@lictor/base/telemetry';
-import { type Clock, type LogFields, type Logger, type LogLevel } from '@lictor/protocol';
 import { pino } from 'pino';
 
 /** A destination of formatted lines, such as standard output or a file. */

@@ -1,8 +1,7 @@
 import { fstatSync, write } from 'node:fs';
 import type { WriteStream as TerminalStream } from 'node:tty';
-import { messageOf } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, messageOf } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { LineQueue, type LossListener, MAX_WAITING_BYTES } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
 import { LogHub, type LogWriter } from './log-hub.ts';

@@ -1,5 +1,5 @@
+import type { MetricLabels } from '@lictor/base';
 import { prometheusHeader, prometheusName, prometheusSample } from '@lictor/base/telemetry';
-import type { MetricLabels } from '@lictor/protocol';
 import type { KnownMetric, MetricKind } from './catalog.ts';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
 

@@ -1,5 +1,5 @@
-import type { MetricsView } from '@lictor/api';
-import type { Clock, MetricLabels, Metrics, Timer } from '@lictor/protocol';
+import type { MetricsView } from '@lictor/api/internal';
+import type { Clock, MetricLabels, Metrics, Timer } from '@lictor/base';
 import type { KnownMetric } from './catalog.ts';
 import { Interval, type IntervalJson } from './interval.ts';
 import { PrometheusStore } from './prometheus.ts';

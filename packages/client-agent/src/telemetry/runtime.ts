@@ -1,8 +1,8 @@
 import { availableParallelism, hostname } from 'node:os';
 import { monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
-import { doneWithin, isShortage } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import { API_VERSION, type Clock, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/protocol';
+import { type Clock, doneWithin, isShortage, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { API_VERSION } from '@lictor/protocol/internal';
 import { listKnownMetrics } from './catalog.ts';
 import { HostMetrics } from './host.ts';
 import { MetricsRegistry } from './registry.ts';

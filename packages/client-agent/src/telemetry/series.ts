@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
 
 /** A metric's name with its labels. */
 export interface SeriesId {

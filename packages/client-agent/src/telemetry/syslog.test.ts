@@ -4,7 +4,7 @@ import { isBuiltin } from 'node:module';
 import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LogHub } from './log-hub.ts';
 import { createSyslogWriter, formatSyslogMessage } from './syslog.ts';

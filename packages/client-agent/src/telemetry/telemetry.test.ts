@@ -1,7 +1,7 @@
 import { LOG_LEVELS } from '@lictor/base';
 import { formatLogJson, formatLogTime, type LogRecord, prometheusName } from '@lictor/base/telemetry';
-import { Secret } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listKnownMetrics } from './catalog.ts';

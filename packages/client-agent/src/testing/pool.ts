@@ -1,5 +1,5 @@
-import type { AgentPool } from '@lictor/api';
-import type { Member } from '@lictor/protocol';
+import type { AgentPool } from '@lictor/api/internal';
+import type { Member } from '@lictor/protocol/internal';
 
 /** A member of a gossip pool: a living client agent, unless the test says otherwise. */
 export function testMember(fields: Partial<Member> & Pick<Member, 'name'>): Member {

@@ -1,6 +1,6 @@
 import type { ACMPCAClient, CreateCertificateAuthorityRequest, IssueCertificateRequest } from '@aws-sdk/client-acm-pca';
 import { type Backoff, type Clock, longestBackoffMs, sleep } from '@lictor/base';
-import { PkiError } from '@lictor/pki';
+import { PkiError } from '@lictor/pki/internal';
 import { awsCodeOf, describeSdkError } from '../aws/errors.ts';
 import { findAwsIdentity } from '../aws/identity.ts';
 import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';

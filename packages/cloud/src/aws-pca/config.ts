@@ -1,6 +1,5 @@
-import { type CommonCaConfig, parseCommonCaConfig, PkiError, type RawCaConfig } from '@lictor/pki';
-import { decodeCaConfig } from '@lictor/pki/internal';
-import { formatDuration, schema } from '@lictor/protocol';
+import { type CommonCaConfig, decodeCaConfig, parseCommonCaConfig, PkiError, type RawCaConfig } from '@lictor/pki/internal';
+import { formatDuration, schema } from '@lictor/protocol/internal';
 
 export type KeyAlgorithm = 'EC_prime256v1' | 'RSA_2048' | 'RSA_4096';
 

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Random } from '@lictor/base';
-import type { CaProviderOptions } from '@lictor/pki';
-import { caCommonName } from '@lictor/pki/internal';
+import { caCommonName, type CaProviderOptions } from '@lictor/pki/internal';
 import type { PcaClient } from './client.ts';
 import type { KeyAlgorithm } from './config.ts';
 

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import type { Clock } from '@lictor/base';
+import { type Clock, seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import {
   type CaProvider,
   type CaProviderState,
@@ -9,9 +10,8 @@ import {
   parseCsr,
   type RawCaConfig,
   type SpiffeId,
-} from '@lictor/pki';
+} from '@lictor/pki/internal';
 import { caProviderContract, hasOpenssl, openssl, TEST_CLUSTER_ID } from '@lictor/pki/testing';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { stubAwsEnvironment } from '../testing/aws.ts';
 import { PrivateCaService } from '../testing/private-ca.ts';

@@ -7,7 +7,7 @@ import {
   type LeafSigningRequest,
   parseCertificate,
   PkiError,
-} from '@lictor/pki';
+} from '@lictor/pki/internal';
 import { PcaClient } from './client.ts';
 import { AWS_PCA_CONFIG_KEYS, type AwsPcaConfig, parseAwsPcaConfig, regionOfCa } from './config.ts';
 import { createCa } from './create-ca.ts';

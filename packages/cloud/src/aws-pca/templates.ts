@@ -1,6 +1,5 @@
 import type { IssueCertificateRequest } from '@aws-sdk/client-acm-pca';
-import { encodePem, formatSpiffeId, type LeafSigningRequest } from '@lictor/pki';
-import { hasSubject } from '@lictor/pki/internal';
+import { encodePem, formatSpiffeId, hasSubject, type LeafSigningRequest } from '@lictor/pki/internal';
 
 /** This name has a blank, so that no client can take it for the name of a host. */
 const NEUTRAL_NAME = 'Lictor mesh';

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { MAX_ANSWER_BYTES } from '../http.ts';
 import { search } from '../testing/search.ts';

@@ -1,5 +1,5 @@
 import { hideInText, isObject } from '@lictor/base';
-import { decode, schema } from '@lictor/protocol';
+import { decode, schema } from '@lictor/protocol/internal';
 import { type CloudRequest, exchange } from '../http.ts';
 
 const MAX_REASON_LENGTH = 300;

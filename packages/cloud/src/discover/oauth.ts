@@ -1,6 +1,6 @@
 import { type KeyObject, sign } from 'node:crypto';
 import { promisify } from 'node:util';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import type { CloudRequest } from '../http.ts';
 import { fields, requestJson } from './json.ts';
 

@@ -1,5 +1,5 @@
 import { createHmac, hash } from 'node:crypto';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { onTestFinished, vi } from 'vitest';
 import type { AwsKeys } from '../aws/access.ts';
 import type { Received } from './server.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ApiPassthrough, CertificateAuthorityConfiguration, CertificateAuthorityStatus, Validity } from '@aws-sdk/client-acm-pca';
-import { generatePrivateKey, parseCertificate } from '@lictor/pki';
+import { generatePrivateKey, parseCertificate } from '@lictor/pki/internal';
 import { openssl } from '@lictor/pki/testing';
 import { signerOf } from './aws.ts';
 import { type Answer, type Received, serve } from './server.ts';

@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { discover, type DiscoverySource } from '../discover/discover.ts';
 import type { Environment, Search } from '../discover/search.ts';
 

@@ -1,13 +1,11 @@
-import { Secret } from '@lictor/protocol';
-import { ACL_DOWN_POLICIES } from '@lictor/protocol/internal';
+import { ACL_DOWN_POLICIES, InputError, Secret } from '@lictor/protocol/internal';
 import type { AclOptions, RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';
 
 const LOG_ONLY_WARNING =
   'acl.log_only is set: requests that ACLs would refuse are logged and carried out. Only the ACL system itself is protected.';
 
-/** @throws ConfigError */
+/** @throws InputError */
 export function buildAcl(raw: RawReader): Pick<RuntimeConfig, 'aclEnabled' | 'aclDefaultPolicy' | 'aclOptions' | 'defaultIntentionPolicy'> {
   return {
     aclEnabled: raw.boolean('acl.enabled'),
@@ -26,10 +24,10 @@ export function buildAcl(raw: RawReader): Pick<RuntimeConfig, 'aclEnabled' | 'ac
   };
 }
 
-/** @returns warnings @throws ConfigError */
+/** @returns warnings @throws InputError */
 export function validateAcl({ aclEnabled, aclOptions }: RuntimeConfig): string[] {
   if (!aclOptions.isLogOnly) return [];
-  if (!aclEnabled) throw new ConfigError('acl.log_only (-log-only) requires acl.enabled = true', { key: 'acl.log_only' });
+  if (!aclEnabled) throw new InputError('acl.log_only (-log-only) requires acl.enabled = true', { key: 'acl.log_only' });
   return [LOG_ONLY_WARNING];
 }
 
@@ -46,11 +44,11 @@ function readDownPolicy(raw: RawReader): AclOptions['downPolicy'] {
   const written = raw.string(key);
   const found = ACL_DOWN_POLICIES.find((policy) => policy === written);
   if (found !== undefined || !raw.boolean('acl.enabled')) return found ?? 'extend-cache';
-  throw new ConfigError(`${key}: invalid policy: ${JSON.stringify(written)}; use one of ${ACL_DOWN_POLICIES.join(', ')}`, { key });
+  throw new InputError(`${key}: invalid policy: ${JSON.stringify(written)}; use one of ${ACL_DOWN_POLICIES.join(', ')}`, { key });
 }
 
 function readPolicy(key: string, written: string): '' | 'allow' | 'deny' {
   const lower = written.toLowerCase();
   if (lower === '' || lower === 'allow' || lower === 'deny') return lower;
-  throw new ConfigError(`${key}: invalid policy: ${JSON.stringify(written)}`, { key });
+  throw new InputError(`${key}: invalid policy: ${JSON.stringify(written)}`, { key });
 }

@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
-import type { ListenAddress, RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
+import { InputError } from '@lictor/protocol/internal';
 import type { KeyOf } from '../options/index.ts';
+import type { ListenAddress, RuntimeConfig } from '../runtime-config.ts';
 import { type InterfaceAddress, privateIpv4Of, publicIpv6Of } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
@@ -26,7 +26,7 @@ type AddressParts = Pick<
   | 'exposePorts'
 >;
 
-/** Reads addresses and ports. @throws ConfigError with Consul's text */
+/** Reads addresses and ports. @throws InputError with Consul's text */
 export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevMode: boolean): AddressParts {
   const ports = readPorts(raw, isDevMode);
   const expand = (key: KeyOf<'string'>): readonly string[] => expander.addresses(key, raw.string(key));
@@ -34,7 +34,7 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
   const advertised = readAdvertised(raw, expander, bindAddress);
   const clientAddresses = expand('client_addr');
   if (clientAddresses.some((address) => address.startsWith('unix://')))
-    throw new ConfigError('client_addr cannot be a unix socket: addresses.http can', { key: 'client_addr' });
+    throw new InputError('client_addr cannot be a unix socket: addresses.http can', { key: 'client_addr' });
   const listen = (key: KeyOf<'string'>, port: number): ListenAddress[] => {
     const own = expand(key);
     return (own.length > 0 ? own : clientAddresses).flatMap((address) => listenAddress(raw, address, port));
@@ -49,7 +49,7 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
     grpcListen: listen('addresses.grpc', ports.grpc),
     grpcTlsListen: listen('addresses.grpc_tls', ports.grpcTls),
     dnsListen: dns.map((address) => {
-      if ('socketPath' in address) throw new ConfigError('DNS address cannot be a unix socket', { key: 'addresses.dns' });
+      if ('socketPath' in address) throw new InputError('DNS address cannot be a unix socket', { key: 'addresses.dns' });
       return address;
     }),
     ports,
@@ -62,7 +62,7 @@ function readPorts(raw: RawReader, isDevMode: boolean): RuntimeConfig['ports'] {
   const port = (key: KeyOf<'int'>): number => {
     const value = raw.integer(key);
     if (value <= 0) return -1;
-    if (value > MAX_PORT) throw new ConfigError(`${key}: invalid port: ${value}`, { key });
+    if (value > MAX_PORT) throw new InputError(`${key}: invalid port: ${value}`, { key });
     return value;
   };
   const ports = {
@@ -75,25 +75,25 @@ function readPorts(raw: RawReader, isDevMode: boolean): RuntimeConfig['ports'] {
     serfWan: port('ports.serf_wan'),
     server: port('ports.server'),
   };
-  if (ports.server <= 0) throw new ConfigError('server-port must be greater than zero', { key: 'ports.server' });
+  if (ports.server <= 0) throw new InputError('server-port must be greater than zero', { key: 'ports.server' });
   // Only a development server may run without gossip.
   if (ports.serfLan <= 0 && !(isDevMode && raw.boolean('server')))
-    throw new ConfigError('serf-lan-port must be greater than zero', { key: 'ports.serf_lan' });
+    throw new InputError('serf-lan-port must be greater than zero', { key: 'ports.serf_lan' });
   return ports;
 }
 
 function readRange(raw: RawReader, name: 'sidecar' | 'expose'): { readonly min: number; readonly max: number } {
   const min = raw.integer(`ports.${name}_min_port`);
   const max = raw.integer(`ports.${name}_max_port`);
-  if (max < min) throw new ConfigError(`${name}_min_port must be less than ${name}_max_port. To disable, set both to zero.`);
-  if (max > MAX_PORT) throw new ConfigError(`ports.${name}_max_port: invalid port: ${max}`);
+  if (max < min) throw new InputError(`${name}_min_port must be less than ${name}_max_port. To disable, set both to zero.`);
+  if (max > MAX_PORT) throw new InputError(`ports.${name}_max_port: invalid port: ${max}`);
   return min <= 0 ? { min: -1, max: -1 } : { min, max };
 }
 
 function readBindAddress(raw: RawReader, expander: AddressExpander): string {
   const written = raw.string('bind_addr');
   const [address, ...more] = expander.addresses('bind_addr', written);
-  const fail = (message: string): ConfigError => new ConfigError(message, { key: 'bind_addr' });
+  const fail = (message: string): InputError => new InputError(message, { key: 'bind_addr' });
   if (written === '') throw fail('bind_addr cannot be empty');
   if (address === undefined)
     return expander.reportMachineProblem(fail(`bind_addr cannot be empty: ${written} finds no address on this machine`));
@@ -106,8 +106,8 @@ function readBindAddress(raw: RawReader, expander: AddressExpander): string {
   return address;
 }
 
-function refuseAnyAddress(name: string, key: string): ConfigError {
-  return new ConfigError(`${name} address cannot be 0.0.0.0, :: or [::]`, { key });
+function refuseAnyAddress(name: string, key: string): InputError {
+  return new InputError(`${name} address cannot be 0.0.0.0, :: or [::]`, { key });
 }
 
 function readAdvertised(
@@ -129,8 +129,8 @@ function readAdvertised(
 
 function addFamilies(tagged: Record<string, string>, tag: 'lan' | 'wan', address: string, ipv4?: string, ipv6?: string): void {
   const key = tag === 'lan' ? 'advertise_addr' : 'advertise_addr_wan';
-  if (ipv4 !== undefined && !isIPv4(ipv4)) throw new ConfigError(`${key}_ipv4 must be an ipv4 address`, { key: `${key}_ipv4` });
-  if (ipv6 !== undefined && isIPv4(ipv6)) throw new ConfigError(`${key}_ipv6 must be an ipv6 address`, { key: `${key}_ipv6` });
+  if (ipv4 !== undefined && !isIPv4(ipv4)) throw new InputError(`${key}_ipv4 must be an ipv4 address`, { key: `${key}_ipv4` });
+  if (ipv6 !== undefined && isIPv4(ipv6)) throw new InputError(`${key}_ipv6 must be an ipv6 address`, { key: `${key}_ipv6` });
   const four = ipv4 ?? (isIPv4(address) ? address : undefined);
   const six = ipv6 ?? (isIPv4(address) ? undefined : address);
   if (four !== undefined) tagged[`${tag}_ipv4`] = four;
@@ -148,7 +148,7 @@ function detectAddress(bound: string, expander: AddressExpander): string {
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
   return expander.reportMachineProblem(
-    new ConfigError(
+    new InputError(
       only === undefined
         ? `No ${kind} address found`
         : `Multiple ${kind} addresses found. Please configure one with 'bind' and/or 'advertise'.`,
@@ -159,7 +159,7 @@ function detectAddress(bound: string, expander: AddressExpander): string {
 function listenAddress(raw: RawReader, address: string, port: number): ListenAddress[] {
   if (address.startsWith('unix://')) {
     const mode = raw.string('unix_sockets.mode');
-    if (mode !== '' && !/^[0-7]{1,4}$/.test(mode)) throw new ConfigError(`unix_sockets.mode: invalid mode: ${mode}`);
+    if (mode !== '' && !/^[0-7]{1,4}$/.test(mode)) throw new InputError(`unix_sockets.mode: invalid mode: ${mode}`);
     const socketPath = address.slice('unix://'.length);
     const [user, group] = [raw.string('unix_sockets.user'), raw.string('unix_sockets.group')];
     return [

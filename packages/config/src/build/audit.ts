@@ -1,4 +1,4 @@
-import { decode, DecodeError, schema } from '@lictor/protocol';
+import { decode, DecodeError, schema } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 

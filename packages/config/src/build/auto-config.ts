@@ -1,5 +1,4 @@
-import { InputError, Secret } from '@lictor/protocol';
-import { ConfigError } from '../config-error.ts';
+import { InputError, Secret } from '@lictor/protocol/internal';
 import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import { isAddress } from './auto-encrypt.ts';
@@ -124,5 +123,5 @@ function broken(rules: readonly Rule[]): readonly string[] {
 
 function requireAll(key: string, rules: readonly Rule[]): void {
   const [message] = broken(rules);
-  if (message !== undefined) throw new ConfigError(`${key} ${message}`, { key });
+  if (message !== undefined) throw new InputError(`${key} ${message}`, { key });
 }

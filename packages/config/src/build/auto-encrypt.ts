@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
+import { InputError } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';
 
 export function buildAutoEncrypt(raw: RawReader): RuntimeConfig['autoEncrypt'] {
@@ -12,14 +12,14 @@ export function buildAutoEncrypt(raw: RawReader): RuntimeConfig['autoEncrypt'] {
   };
 }
 
-/** Checks the settings of auto_encrypt. @throws ConfigError @returns the warnings, with Consul's texts where it has them */
+/** Checks the settings of auto_encrypt. @throws InputError @returns the warnings, with Consul's texts where it has them */
 export function validateAutoEncrypt(
   { server, devMode, autoEncrypt, internalRpcTls, aclEnabled }: RuntimeConfig,
   raw: RawReader,
 ): readonly string[] {
   const { tls, allowTls } = autoEncrypt;
-  if (server && tls) throw new ConfigError('auto_encrypt.tls can only be used on a client.', { key: 'auto_encrypt.tls' });
-  if (!server && allowTls) throw new ConfigError('auto_encrypt.allow_tls can only be used on a server.', { key: 'auto_encrypt.allow_tls' });
+  if (server && tls) throw new InputError('auto_encrypt.tls can only be used on a client.', { key: 'auto_encrypt.tls' });
+  if (!server && allowTls) throw new InputError('auto_encrypt.allow_tls can only be used on a server.', { key: 'auto_encrypt.allow_tls' });
   const warnings = raw
     .strings('auto_encrypt.ip_san')
     .filter((ip) => !isAddress(ip))

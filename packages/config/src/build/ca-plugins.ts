@@ -1,7 +1,6 @@
 import { isAbsolute } from 'node:path';
 import type { CaPlugin } from '@lictor/pki/internal';
-import { decode, DecodeError, type InputPlace, schema } from '@lictor/protocol';
-import { ConfigError } from '../config-error.ts';
+import { decode, DecodeError, InputError, type InputPlace, schema } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { Origins } from '../source/origins.ts';
 import type { RawReader } from '../source/raw.ts';
@@ -19,14 +18,14 @@ const pluginFields = schema.object({
 
 type PlaceOf = (steps: readonly string[]) => InputPlace;
 
-/** Reads the modules and commands that a CA configuration may select. Only files name them, so that the API cannot run code. @throws ConfigError */
+/** Reads the modules and commands that a CA configuration may select. Only files name them, so that the API cannot run code. @throws InputError */
 export function buildCaPlugins(raw: RawReader, origins: Origins): Pick<RuntimeConfig['connect'], 'caPlugins'> {
   const caPlugins: CaPlugin[] = [];
   for (const block of raw.maps(KEY)) {
     const placeOf: PlaceOf = (steps) => origins.ofBlock(block)?.placeOf(steps) ?? { key: [KEY, ...steps].join('.') };
     const plugin = readPlugin(block, placeOf);
     if (PROVIDERS.includes(plugin.name) || caPlugins.some(({ name }) => name === plugin.name)) {
-      throw new ConfigError(`there is already a CA provider named ${JSON.stringify(plugin.name)}`, placeOf(['name']));
+      throw new InputError(`there is already a CA provider named ${JSON.stringify(plugin.name)}`, placeOf(['name']));
     }
     caPlugins.push(plugin);
   }
@@ -35,10 +34,10 @@ export function buildCaPlugins(raw: RawReader, origins: Origins): Pick<RuntimeCo
 
 function readPlugin(block: object, placeOf: PlaceOf): CaPlugin {
   const { name, module, args, timeout, secret_keys } = decodePlugin(block, placeOf);
-  if (name === '') throw new ConfigError('a plug-in needs a name', placeOf([]));
-  if ((module === '') === (args.length === 0)) throw new ConfigError('a plug-in needs either module or args', placeOf([]));
-  if (module !== '' && !isAbsolute(module)) throw new ConfigError('must be an absolute path', placeOf(['module']));
-  if (timeout !== undefined && timeout <= 0) throw new ConfigError('must be longer than 0s', placeOf(['timeout']));
+  if (name === '') throw new InputError('a plug-in needs a name', placeOf([]));
+  if ((module === '') === (args.length === 0)) throw new InputError('a plug-in needs either module or args', placeOf([]));
+  if (module !== '' && !isAbsolute(module)) throw new InputError('must be an absolute path', placeOf(['module']));
+  if (timeout !== undefined && timeout <= 0) throw new InputError('must be longer than 0s', placeOf(['timeout']));
   return {
     name,
     code: module === '' ? { args } : { module },
@@ -52,6 +51,6 @@ function decodePlugin(block: object, placeOf: PlaceOf): schema.Infer<typeof plug
     return decode(pluginFields, block, { unknownKeys: 'error', source: { literalOf: () => undefined } });
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw new ConfigError(error.unknownKeys.length > 0 ? 'invalid config key' : error.message, placeOf(error.steps), { cause: error });
+    throw new InputError(error.unknownKeys.length > 0 ? 'invalid config key' : error.message, placeOf(error.steps), { cause: error });
   }
 }

@@ -1,20 +1,17 @@
-import { PkiError } from '@lictor/pki';
-import { BUILTIN_PROVIDER, parseBuiltinCaConfig, parseVaultCaConfig, VAULT_PROVIDER } from '@lictor/pki/internal';
-import { decode, DecodeError } from '@lictor/protocol';
-import { caConfigurationRequest, caLifetimes } from '@lictor/protocol/internal';
+import { BUILTIN_PROVIDER, parseBuiltinCaConfig, parseVaultCaConfig, PkiError, VAULT_PROVIDER } from '@lictor/pki/internal';
+import { caConfigurationRequest, caLifetimes, decode, DecodeError, InputError } from '@lictor/protocol/internal';
 import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 
 const KEY = 'connect.ca_config';
 /** The providers that come with Lictor. */
 export const PROVIDERS = ['', BUILTIN_PROVIDER, VAULT_PROVIDER, 'aws-pca'];
 
-/** Checks the settings with which the leader would configure the mesh's certificate authority. @throws ConfigError @returns the warnings */
+/** Checks the settings with which the leader would configure the mesh's certificate authority. @throws InputError @returns the warnings */
 export function validateConnectCa({ connect, server }: RuntimeConfig, passedProviders: readonly string[]): readonly string[] {
   const { caProvider, caConfig, caPlugins = [] } = connect;
   // A plug-in, or a provider that the program passes, checks its own settings when the leader configures it.
   if (passedProviders.includes(caProvider) || caPlugins.some(({ name }) => name === caProvider)) return [];
-  if (!PROVIDERS.includes(caProvider)) throw new ConfigError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
+  if (!PROVIDERS.includes(caProvider)) throw new InputError(`${caProvider} is not a valid CA provider`, { key: 'connect.ca_provider' });
   if (caProvider === 'aws-pca') return [];
   if (caProvider === VAULT_PROVIDER) return server ? warnOfVaultConfig(caConfig) : [];
   if (!server) return [];
@@ -23,8 +20,8 @@ export function validateConnectCa({ connect, server }: RuntimeConfig, passedProv
     parseBuiltinCaConfig(caConfig);
     return [];
   } catch (error) {
-    if (error instanceof DecodeError) throw new ConfigError(error.message, { key: [KEY, ...error.steps].join('.') }, { cause: error });
-    if (error instanceof PkiError) throw new ConfigError(error.message, { key: KEY }, { cause: error });
+    if (error instanceof DecodeError) throw new InputError(error.message, { key: [KEY, ...error.steps].join('.') }, { cause: error });
+    if (error instanceof PkiError) throw new InputError(error.message, { key: KEY }, { cause: error });
     throw error;
   }
 }

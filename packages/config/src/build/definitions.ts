@@ -1,22 +1,19 @@
-import { validateService } from '@lictor/mesh';
-import { checkTargets, checkType, collectChecks, sidecarId, validateCheck } from '@lictor/mesh/internal';
-import { type CheckDefinition, LictorError, type ServiceDefinition } from '@lictor/protocol';
-import { joinInputErrors } from '@lictor/protocol/internal';
+import { checkTargets, checkType, collectChecks, sidecarId, validateCheck, validateService } from '@lictor/mesh/internal';
+import { type CheckDefinition, InputError, joinInputErrors, LictorError, type ServiceDefinition } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 import type { Origins } from '../source/index.ts';
 
-/** Refuses definitions that the registration would refuse, before the agent starts. @throws ConfigError @returns the warnings */
+/** Refuses definitions that the registration would refuse, before the agent starts. @throws InputError @returns the warnings */
 export function validateDefinitions(config: RuntimeConfig, origins: Origins): readonly string[] {
   checkDefinitions(config, origins);
   return warnOfDefinitions(config, origins);
 }
 
 function checkDefinitions(config: RuntimeConfig, origins: Origins): void {
-  const problems: ConfigError[] = [];
+  const problems: InputError[] = [];
   const report = (definition: object, key: string, name: string, problem: string): void => {
     const subject = name === '' ? '' : `${key.slice(0, -1)} ${JSON.stringify(name)}: `;
-    problems.push(new ConfigError(subject + problem, origins.ofBlock(definition)?.placeOf([]) ?? { key }));
+    problems.push(new InputError(subject + problem, origins.ofBlock(definition)?.placeOf([]) ?? { key }));
   };
   for (const service of config.services) {
     try {

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { messageOf } from '@lictor/base';
-import { ConfigError } from '../config-error.ts';
+import { InputError } from '@lictor/protocol/internal';
 import { expandTemplate, type InterfaceAddress, type ListInterfaces, NoDefaultRouteError } from '../sockaddr/index.ts';
 
 /** The placeholder for an address that depends on the network of another machine. */
@@ -18,38 +18,38 @@ export class AddressExpander {
     this.#onMachineProblem = onMachineProblem;
   }
 
-  /** Reports a problem with this machine's network: an error, unless the configuration may be for another machine. @throws ConfigError */
-  reportMachineProblem(problem: ConfigError): string {
+  /** Reports a problem with this machine's network: an error, unless the configuration may be for another machine. @throws InputError */
+  reportMachineProblem(problem: InputError): string {
     if (this.#onMachineProblem === undefined) throw problem;
     this.#onMachineProblem(problem.message);
     return PLACEHOLDER;
   }
 
-  /** Expands a template to its words. A text without a template is returned as one word, with its blanks. @throws ConfigError */
+  /** Expands a template to its words. A text without a template is returned as one word, with its blanks. @throws InputError */
   words(key: string, written: string): readonly string[] {
     const expanded = this.#expand(key, written);
     return expanded === written ? [written].filter((word) => word !== '') : splitWords(expanded);
   }
 
-  /** Reads IP addresses and `unix://` sockets, separated by blanks. @throws ConfigError */
+  /** Reads IP addresses and `unix://` sockets, separated by blanks. @throws InputError */
   addresses(key: string, written: string): readonly string[] {
     return splitWords(this.#expand(key, written)).map((address) => {
       if (address.startsWith('unix://')) return address;
       const bare = address === '[::]' ? '::' : address;
-      if (isIP(bare) === 0) throw new ConfigError(`${key}: invalid ip address: ${address}`, { key });
+      if (isIP(bare) === 0) throw new InputError(`${key}: invalid ip address: ${address}`, { key });
       return bare;
     });
   }
 
-  /** Reads an IP address; undefined when there is none. @throws ConfigError */
+  /** Reads an IP address; undefined when there is none. @throws InputError */
   address(key: string, written: string): string | undefined {
     const found = this.addresses(key, written);
     if (found.length > 1) {
-      const problem = new ConfigError(`${key}: multiple addresses found: ${found.join(' ')}`, { key });
+      const problem = new InputError(`${key}: multiple addresses found: ${found.join(' ')}`, { key });
       if (!written.includes('{{')) throw problem;
       return this.reportMachineProblem(problem);
     }
-    if (found[0]?.startsWith('unix://')) throw new ConfigError(`${key} cannot be a unix socket`, { key });
+    if (found[0]?.startsWith('unix://')) throw new InputError(`${key} cannot be a unix socket`, { key });
     return found[0];
   }
 
@@ -58,7 +58,7 @@ export class AddressExpander {
       return expandTemplate(written, this.interfaces);
     } catch (error) {
       const reason = messageOf(error);
-      const problem = new ConfigError(`${key}: error parsing ${JSON.stringify(written)}: ${reason}`, { key });
+      const problem = new InputError(`${key}: error parsing ${JSON.stringify(written)}: ${reason}`, { key });
       if (error instanceof Error && error.cause instanceof NoDefaultRouteError) return this.reportMachineProblem(problem);
       throw problem;
     }

@@ -9,7 +9,7 @@ const ENABLE = 'connect.enable_mesh_gateway_wan_federation';
 const GATEWAYS = 'primary_gateways';
 const INTERVAL = 'primary_gateways_interval';
 
-/** @throws ConfigError */
+/** @throws InputError */
 export function buildFederation(raw: RawReader, expander: AddressExpander): Pick<GossipConfig, 'federation'> {
   if (!raw.boolean(ENABLE)) return {};
   const primaryGateways = readJoinAddresses(GATEWAYS, raw, expander);

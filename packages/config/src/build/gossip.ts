@@ -1,12 +1,11 @@
-import { Secret } from '@lictor/protocol';
-import type { GossipConfig, GossipPoolConfig, RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
+import { InputError, Secret } from '@lictor/protocol/internal';
 import type { KeyOf } from '../options/index.ts';
+import type { GossipConfig, GossipPoolConfig, RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
+import type { AddressExpander } from './expand.ts';
 import { buildFederation } from './federation.ts';
 import { readJoinAddresses, warnOfJoinAddresses } from './join-addresses.ts';
 import { isNetwork } from './network.ts';
-import type { AddressExpander } from './expand.ts';
 
 type Addresses = Pick<RuntimeConfig, 'bindAddress' | 'advertiseAddress' | 'advertiseAddressWan' | 'ports'>;
 
@@ -15,7 +14,7 @@ const KEY_BYTES: readonly number[] = [16, 24, 32];
 /** The minimum in Consul's documentation of `reconnect_timeout`. */
 const MIN_RECONNECT_MS = 8 * 3_600_000;
 
-/** @throws ConfigError */
+/** @throws InputError */
 export function buildGossip(raw: RawReader, expander: AddressExpander, addresses: Addresses, isServer: boolean): GossipConfig {
   const { bindAddress, advertiseAddress, advertiseAddressWan, ports } = addresses;
   const lan = {
@@ -81,14 +80,14 @@ function readPool(raw: RawReader, pool: 'lan' | 'wan'): Pick<GossipPoolConfig, '
 }
 
 function atLeastOne(key: string, value: number): number {
-  if (value < 1) throw new ConfigError(`${key} cannot be ${value}. Must be greater than or equal to 1`, { key });
+  if (value < 1) throw new InputError(`${key} cannot be ${value}. Must be greater than or equal to 1`, { key });
   return value;
 }
 
 function readNetworks(key: 'serf_lan_allowed_cidrs' | 'serf_wan_allowed_cidrs', raw: RawReader): readonly string[] | null {
   const cidrs = raw.strings(key).map((cidr) => cidr.trim());
   for (const cidr of cidrs) {
-    if (!isNetwork(cidr)) throw new ConfigError(`${key}: invalid CIDR address: ${cidr}`, { key });
+    if (!isNetwork(cidr)) throw new InputError(`${key}: invalid CIDR address: ${cidr}`, { key });
   }
   return cidrs.length === 0 ? null : cidrs;
 }
@@ -96,7 +95,7 @@ function readNetworks(key: 'serf_lan_allowed_cidrs' | 'serf_wan_allowed_cidrs', 
 /** The timeout; undefined means the default. */
 function readReconnect(key: 'reconnect_timeout' | 'reconnect_timeout_wan', raw: RawReader): number | undefined {
   const timeoutMs = raw.durationMs(key);
-  if (timeoutMs < 0) throw new ConfigError(`${key} cannot be negative`, { key });
+  if (timeoutMs < 0) throw new InputError(`${key} cannot be negative`, { key });
   return timeoutMs === 0 ? undefined : timeoutMs;
 }
 
@@ -106,7 +105,7 @@ function readKey(text: string): string {
   if (written === '') return '';
   const bytes = Buffer.from(written, 'base64');
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(written) || written.length % 4 !== 0 || !KEY_BYTES.includes(bytes.length)) {
-    throw new ConfigError('encrypt has invalid key: it must be 16, 24 or 32 bytes in base64, as `keygen` prints them', { key: 'encrypt' });
+    throw new InputError('encrypt has invalid key: it must be 16, 24 or 32 bytes in base64, as `keygen` prints them', { key: 'encrypt' });
   }
   return written;
 }

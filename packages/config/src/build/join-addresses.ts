@@ -7,7 +7,7 @@ const KEYS = ['retry_join', 'retry_join_wan', 'primary_gateways', 'auto_config.s
 /**
  * Reads addresses, templates and discovery entries. An entry is no template, because expanding it would split it into words, of which one may
  * be a credential. One that cannot be used is left out, since earlier releases started with it.
- * @throws ConfigError
+ * @throws InputError
  */
 export function readJoinAddresses(key: (typeof KEYS)[number], raw: RawReader, expander: AddressExpander): readonly string[] {
   return raw

@@ -1,7 +1,5 @@
-import { parseDuration, Secret } from '@lictor/protocol';
-import { adviseDuration } from '@lictor/protocol/internal';
+import { adviseDuration, InputError, parseDuration, Secret } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildTls } from './tls.ts';
@@ -75,7 +73,7 @@ function buildHttp(raw: RawReader): RuntimeConfig['http'] {
 function buildDns(raw: RawReader, expander: AddressExpander): RuntimeConfig['dns'] {
   const strategy = raw.string('dns_config.recursor_strategy');
   if (strategy !== 'sequential' && strategy !== 'random') {
-    throw new ConfigError(`dns_config.recursor_strategy: invalid strategy: ${JSON.stringify(strategy)}`, {
+    throw new InputError(`dns_config.recursor_strategy: invalid strategy: ${JSON.stringify(strategy)}`, {
       key: 'dns_config.recursor_strategy',
     });
   }
@@ -108,7 +106,7 @@ function buildDns(raw: RawReader, expander: AddressExpander): RuntimeConfig['dns
 function readRecursors(raw: RawReader, expander: AddressExpander): readonly string[] {
   const found = raw.strings('recursors').flatMap((written) => expander.words('recursors', written));
   const socket = found.find((address) => address.startsWith('unix://'));
-  if (socket !== undefined) throw new ConfigError(`DNS Recursors cannot be unix sockets: ${socket}`, { key: 'recursors' });
+  if (socket !== undefined) throw new InputError(`DNS Recursors cannot be unix sockets: ${socket}`, { key: 'recursors' });
   return [...new Set(found.map((address) => address.trim()))];
 }
 
@@ -116,7 +114,7 @@ function serviceTtls(written: Readonly<Record<string, string>>): Record<string, 
   const out = Object.create(null) as Record<string, number>;
   for (const [name, text] of Object.entries(written)) {
     const ttlMs = parseDuration(text);
-    if (ttlMs === undefined) throw new ConfigError(adviseDuration(text), { key: `dns_config.service_ttl.${name}` });
+    if (ttlMs === undefined) throw new InputError(adviseDuration(text), { key: `dns_config.service_ttl.${name}` });
     out[name] = ttlMs;
   }
   return out;

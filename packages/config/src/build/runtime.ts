@@ -1,22 +1,22 @@
-import { type CheckDefinition, LOG_LEVELS, type LogLevel, type ServiceDefinition } from '@lictor/protocol';
+import { LOG_LEVELS, type LogLevel } from '@lictor/base';
+import { type CheckDefinition, InputError, type ServiceDefinition } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
 import type { ListInterfaces } from '../sockaddr/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
-import { buildCaPlugins } from './ca-plugins.ts';
 import { buildAcl } from './acl.ts';
 import { buildAddresses } from './addresses.ts';
 import { buildAudit } from './audit.ts';
-import { AddressExpander } from './expand.ts';
-import { buildListeners } from './listeners.ts';
-import { buildUi } from './ui.ts';
-import { buildGossip } from './gossip.ts';
 import { buildAutoConfig, usesAutoConfig } from './auto-config.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
+import { buildCaPlugins } from './ca-plugins.ts';
+import { AddressExpander } from './expand.ts';
+import { buildGossip } from './gossip.ts';
+import { buildListeners } from './listeners.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
 import { buildSnapshots } from './snapshots.ts';
 import { buildSyslog } from './syslog.ts';
 import { buildInternalRpcTls } from './tls.ts';
+import { buildUi } from './ui.ts';
 
 export interface BuildEnvironment {
   readonly isDevMode: boolean;
@@ -30,7 +30,7 @@ export interface BuildEnvironment {
   readonly onMachineProblem?: (problem: string) => void;
 }
 
-/** Builds the complete configuration. `validateRuntime` then checks the rules that span several options. @throws ConfigError */
+/** Builds the complete configuration. `validateRuntime` then checks the rules that span several options. @throws InputError */
 export function buildRuntime(raw: RawReader, origins: Origins, environment: BuildEnvironment): RuntimeConfig {
   const isServer = raw.boolean('server');
   const dataDir = raw.string('data_dir');
@@ -146,7 +146,7 @@ function readLogLevel(written: string): LogLevel {
   const level = lower === 'err' ? 'error' : lower === 'warning' ? 'warn' : lower;
   const found = LOG_LEVELS.find((candidate) => candidate === level);
   if (found === undefined) {
-    throw new ConfigError(`Invalid log level: ${written}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`, { key: 'log_level' });
+    throw new InputError(`Invalid log level: ${written}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`, { key: 'log_level' });
   }
   return found;
 }

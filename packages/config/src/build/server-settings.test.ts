@@ -1,4 +1,4 @@
-import { DEV_RAFT_TIMING } from '@lictor/protocol';
+import { DEV_RAFT_TIMING } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { loadTexts } from '../testing/environment.ts';
 

@@ -1,12 +1,19 @@
 import { joinHostPort } from '@lictor/base';
 import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
-import { type ConfigEntry, DEV_RAFT_TIMING, type InputPlace, raftTiming } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT, REQUEST_LIMIT_MODES, type RequestLimits } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  DEFAULT_AUTOPILOT,
+  DEV_RAFT_TIMING,
+  type InputPlace,
+  raftTiming,
+  REQUEST_LIMIT_MODES,
+  type RequestLimits,
+} from '@lictor/protocol/internal';
 import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { enforcedDefaultPolicy } from './acl.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';
 import { buildCaConfig } from './connect-ca.ts';
-import { enforcedDefaultPolicy } from './acl.ts';
 
 /** How long a leader collects network coordinates. The short period of `-dev` lets `rtt` and `?near=` work soon after the start. */
 const COORDINATE_PERIOD_MS = 5000;
@@ -15,7 +22,7 @@ const DEV_COORDINATE_PERIOD_MS = 100;
 /** The settings that all agents have. */
 export type CommonSettings = Omit<RuntimeConfig, 'serverSettings' | keyof FirstReleaseSettings>;
 
-/** Builds the settings that only a server has. `config` has those that all agents have. @throws ConfigError */
+/** Builds the settings that only a server has. `config` has those that all agents have. @throws InputError */
 export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings, warnings: string[]): ServerSettings {
   const { devMode, advertiseAddress, bindAddress, ports, limits, datacenter, primaryDatacenter } = config;
   return {
@@ -74,7 +81,7 @@ function readRequestLimits(raw: RawReader, warnings: string[]): RequestLimits {
 
 const BOOTSTRAP = 'config_entries.bootstrap';
 
-/** Reads `config_entries.bootstrap`, the entries that the leader writes when they are missing. @throws ConfigError */
+/** Reads `config_entries.bootstrap`, the entries that the leader writes when they are missing. @throws InputError */
 function readBootstrapEntries(raw: RawReader, origins: Origins): readonly ConfigEntry[] {
   return raw.maps(BOOTSTRAP).map((entry) => {
     const origin = origins.ofBlock(entry);

@@ -1,5 +1,4 @@
-import { Secret } from '@lictor/protocol';
-import { ConfigError } from '../config-error.ts';
+import { InputError, Secret } from '@lictor/protocol/internal';
 import type { KeyOf } from '../options/index.ts';
 import { snapshotOptions } from '../options/snapshots.ts';
 import type { S3SnapshotStorage, SnapshotsConfig } from '../snapshots-config.ts';
@@ -10,7 +9,7 @@ const BUCKET = 'snapshots.aws_storage.s3_bucket';
 /** The names of snapshots have whole seconds. */
 const MIN_INTERVAL_MS = 1000;
 
-/** Reads the block `snapshots`. Returns undefined when nothing of it is set. @throws ConfigError */
+/** Reads the block `snapshots`. Returns undefined when nothing of it is set. @throws InputError */
 export function buildSnapshots(raw: RawReader, origins: Origins): SnapshotsConfig | undefined {
   const written = snapshotOptions.find(({ key }) => origins.placeOf(key) !== undefined);
   if (written === undefined) return undefined;
@@ -63,6 +62,6 @@ function readUrl(raw: RawReader, key: KeyOf<'string'>): string {
   throw invalid(key, 'must be an HTTP or HTTPS address');
 }
 
-function invalid(key: string, problem: string): ConfigError {
-  return new ConfigError(`${key} ${problem}`, { key });
+function invalid(key: string, problem: string): InputError {
+  return new InputError(`${key} ${problem}`, { key });
 }

@@ -1,7 +1,7 @@
-import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
 import type { TlsParameters } from '@lictor/pki/tls';
-import { ConfigError } from '../config-error.ts';
+import { InputError } from '@lictor/protocol/internal';
 import type { KeyOf } from '../options/index.ts';
+import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import { hasIssuedCertificate } from './auto-config.ts';
 import { warnOfTlsPorts } from './tls-ports.ts';
@@ -32,7 +32,7 @@ const SUITES: ReadonlyMap<string, string> = new Map([
   ['TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384', 'ECDHE-RSA-AES256-GCM-SHA384'],
 ]);
 
-/** Builds the TLS settings of a listener from its own stanza and then from `tls.defaults`. @throws ConfigError */
+/** Builds the TLS settings of a listener from its own stanza and then from `tls.defaults`. @throws InputError */
 export function buildTls(raw: RawReader, protocol: Protocol): TlsSettings {
   return {
     caFile: text(raw, protocol, 'ca_file'),
@@ -44,7 +44,7 @@ export function buildTls(raw: RawReader, protocol: Protocol): TlsSettings {
   };
 }
 
-/** Builds the TLS settings between agents. @throws ConfigError */
+/** Builds the TLS settings between agents. @throws InputError */
 export function buildInternalRpcTls(raw: RawReader): RuntimeConfig['internalRpcTls'] {
   const verifyServerHostname = flag(raw, 'internal_rpc', 'verify_server_hostname');
   return {
@@ -55,13 +55,13 @@ export function buildInternalRpcTls(raw: RawReader): RuntimeConfig['internalRpcT
   };
 }
 
-/** Checks the rules between TLS options. @throws ConfigError @returns the warnings */
+/** Checks the rules between TLS options. @throws InputError @returns the warnings */
 export function validateTls(config: RuntimeConfig, raw: RawReader): readonly string[] {
   checkStanzas(raw);
   for (const protocol of PROTOCOLS) checkMaterial(raw, protocol);
   const tls = config.internalRpcTls;
   if (config.server && (tls.verifyIncoming || tls.verifyOutgoing) && (tls.certFile === '' || tls.keyFile === '')) {
-    throw new ConfigError('a server with verify_outgoing requires a Cert and Key pair in the configuration file', {
+    throw new InputError('a server with verify_outgoing requires a Cert and Key pair in the configuration file', {
       key: 'tls.internal_rpc.cert_file',
     });
   }
@@ -89,7 +89,7 @@ function unusedSwitches({ server, devMode, autoEncrypt, internalRpcTls: tls }: R
 
 function checkStanzas(raw: RawReader): void {
   const refuse = (key: KeyOf<'bool'>, message: string): void => {
-    if (raw.isSet(key)) throw new ConfigError(message, { key });
+    if (raw.isSet(key)) throw new InputError(message, { key });
   };
   refuse('tls.grpc.verify_outgoing', 'verify_outgoing is not valid in the tls.grpc stanza');
   for (const stanza of ['grpc', 'https'] as const) {
@@ -107,16 +107,16 @@ function checkMaterial(raw: RawReader, protocol: Protocol): void {
   const isAutomatic = hasIssuedCertificate(raw);
   const key = `tls.${protocol}.ca_file`;
   if (flag(raw, protocol, 'verify_incoming')) {
-    if (!hasCa) throw new ConfigError('VerifyIncoming set but no CA certificates were provided', { key });
+    if (!hasCa) throw new InputError('VerifyIncoming set but no CA certificates were provided', { key });
     if (!hasPair && !isAutomatic) {
       const message =
         'VerifyIncoming requires either a Cert and Key pair in the configuration file, or auto_encrypt/auto_config be enabled';
-      throw new ConfigError(message, { key: `tls.${protocol}.cert_file` });
+      throw new InputError(message, { key: `tls.${protocol}.cert_file` });
     }
   }
   const isVerifying = protocol !== 'grpc' && flag(raw, protocol, 'verify_outgoing');
   const isNamed = protocol === 'internal_rpc' && flag(raw, protocol, 'verify_server_hostname');
-  if ((isVerifying || isNamed) && !hasCa) throw new ConfigError('VerifyOutgoing set but no CA certificates were provided', { key });
+  if ((isVerifying || isNamed) && !hasCa) throw new InputError('VerifyOutgoing set but no CA certificates were provided', { key });
 }
 
 function buildCryptography(raw: RawReader, protocol: Protocol): TlsParameters {
@@ -134,13 +134,13 @@ function version(raw: RawReader, stanza: Stanza): string {
   const written = OLD_VERSIONS.get(raw.string(key)) ?? raw.string(key);
   if (written === '' || VERSIONS.includes(written)) return written;
   const message = `${key}: invalid TLS version: no matching TLS version found for ${written}, please specify one of [${VERSIONS.join(', ')}]`;
-  throw new ConfigError(message, { key });
+  throw new InputError(message, { key });
 }
 
 function suites(raw: RawReader, stanza: Stanza, minVersion: string): string {
   const key = `tls.${stanza}.tls_cipher_suites` as const;
   if (!raw.isSet(key)) return '';
-  if (minVersion === 'TLSv1_3') throw new ConfigError(`${key}: TLS 1.3 cipher suites are not configurable`, { key });
+  if (minVersion === 'TLSv1_3') throw new InputError(`${key}: TLS 1.3 cipher suites are not configurable`, { key });
   const names =
     raw.string(key).trim() === ''
       ? []
@@ -151,7 +151,7 @@ function suites(raw: RawReader, stanza: Stanza, minVersion: string): string {
   const unknown = names.filter((name) => !SUITES.has(name));
   if (unknown.length === 0) return names.map((name) => SUITES.get(name)).join(':');
   const message = `${key}: invalid TLS cipher suites: no matching Consul Agent TLS cipher suite found for ${unknown.join(',')}`;
-  throw new ConfigError(message, { key });
+  throw new InputError(message, { key });
 }
 
 function lowVersions(raw: RawReader): readonly string[] {

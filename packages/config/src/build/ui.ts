@@ -1,5 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { decode, schema, Secret } from '@lictor/protocol';
+import { decode, schema, Secret } from '@lictor/protocol/internal';
 import type { MetricsProxyConfig, RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 

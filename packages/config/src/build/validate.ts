@@ -1,17 +1,16 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { joinHostPort, parseHostPort } from '@lictor/base';
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration, InputError } from '@lictor/protocol/internal';
+import { ConfigFileError, type ConfigFiles } from '../files.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { ConfigError } from '../config-error.ts';
-import { type ConfigFiles, ConfigFileError } from '../files.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { enforcedDefaultPolicy, validateAcl } from './acl.ts';
 import { validateAutoConfig } from './auto-config.ts';
 import { validateAutoEncrypt } from './auto-encrypt.ts';
-import { validateDefinitions } from './definitions.ts';
-import { isNetwork } from './network.ts';
 import { validateConnectCa } from './connect-ca.ts';
+import { validateDefinitions } from './definitions.ts';
 import { warnOfGossip } from './gossip.ts';
+import { isNetwork } from './network.ts';
 import { validateTls } from './tls.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -38,7 +37,7 @@ export interface Validation {
   readonly caProviderNames?: readonly string[];
 }
 
-/** Checks the rules that span options or need the complete configuration. @throws ConfigError @returns the warnings */
+/** Checks the rules that span options or need the complete configuration. @throws InputError @returns the warnings */
 export function validateRuntime(config: RuntimeConfig, { raw, origins, files, caProviderNames = [] }: Validation): string[] {
   const warnings: string[] = [];
   checkIdentity(config, raw, warnings);
@@ -74,44 +73,44 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
 function checkNodeProxy({ nodeProxy, connect, httpListen, httpsListen }: RuntimeConfig): void {
   if (nodeProxy === undefined) return;
   const key = 'node_proxy.enabled';
-  if (!connect.enabled) throw new ConfigError(`${key} requires connect.enabled`, { key });
-  if (httpListen.length + httpsListen.length === 0) throw new ConfigError(`${key} requires an HTTP or HTTPS endpoint`, { key });
+  if (!connect.enabled) throw new InputError(`${key} requires connect.enabled`, { key });
+  if (httpListen.length + httpsListen.length === 0) throw new InputError(`${key} requires an HTTP or HTTPS endpoint`, { key });
 }
 
 function checkIdentity(config: RuntimeConfig, raw: RawReader, warnings: string[]): void {
   if (raw.integer('raft_protocol') !== 3) {
-    throw new ConfigError(`raft_protocol version ${raw.integer('raft_protocol')} is not supported by this version of Consul`, {
+    throw new InputError(`raft_protocol version ${raw.integer('raft_protocol')} is not supported by this version of Consul`, {
       key: 'raft_protocol',
     });
   }
   checkBasicName('datacenter', config.datacenter);
   checkBasicName('primary_datacenter', config.primaryDatacenter);
   warnings.push(...warnOfSecondary(config));
-  if (config.dataDir === null && !config.devMode) throw new ConfigError('data_dir cannot be empty', { key: 'data_dir' });
+  if (config.dataDir === null && !config.devMode) throw new InputError('data_dir cannot be empty', { key: 'data_dir' });
   const path = config.ui.contentPath;
-  const pathError = (rule: string): ConfigError =>
-    new ConfigError(`ui-content-path ${rule}. received: ${JSON.stringify(path)}`, { key: 'ui_config.content_path' });
+  const pathError = (rule: string): InputError =>
+    new InputError(`ui-content-path ${rule}. received: ${JSON.stringify(path)}`, { key: 'ui_config.content_path' });
   if (!/^[A-Za-z0-9/_-]+$/.test(path)) throw pathError('can only contain alphanumeric, -, _, or /');
   if (/^\/v\d+\/$/.test(path)) throw pathError("cannot have 'v[0-9]'");
   if (config.nodeId !== '' && !UUID.test(config.nodeId)) {
-    throw new ConfigError(`specified NodeID of ${JSON.stringify(config.nodeId)} is invalid: must be a UUID`, { key: 'node_id' });
+    throw new InputError(`specified NodeID of ${JSON.stringify(config.nodeId)} is invalid: must be a UUID`, { key: 'node_id' });
   }
   checkNodeName(config.nodeName, warnings);
   checkNodeMeta(config.nodeMeta);
   const reserved = new RegExp(`^(service|connect|node|query|addr|${config.datacenter})\\.(${config.datacenter}\\.)?`);
   if (reserved.test(config.altDomain)) {
-    throw new ConfigError(`alt_domain cannot start with {service,connect,node,query,addr,${config.datacenter}}`, { key: 'alt_domain' });
+    throw new InputError(`alt_domain cannot start with {service,connect,node,query,addr,${config.datacenter}}`, { key: 'alt_domain' });
   }
 }
 
 function checkBasicName(key: string, value: string): void {
-  if (value === '') throw new ConfigError(`${key} cannot be empty`, { key });
+  if (value === '') throw new InputError(`${key} cannot be empty`, { key });
   if (BASIC_NAME.test(value)) return;
-  throw new ConfigError(`${key} can only contain lowercase alphanumeric, - or _ characters. received: ${JSON.stringify(value)}`, { key });
+  throw new InputError(`${key} can only contain lowercase alphanumeric, - or _ characters. received: ${JSON.stringify(value)}`, { key });
 }
 
 function checkNodeName(name: string, warnings: string[]): void {
-  if (name === '') throw new ConfigError('node_name cannot be empty', { key: 'node_name' });
+  if (name === '') throw new InputError('node_name cannot be empty', { key: 'node_name' });
   const quoted = JSON.stringify(name);
   if (!DNS_NAME.test(name)) {
     warnings.push(
@@ -125,11 +124,11 @@ function checkNodeName(name: string, warnings: string[]): void {
 }
 
 function checkNodeMeta(meta: Readonly<Record<string, string>>): void {
-  const fail = (reason: string): ConfigError => new ConfigError(`node_meta invalid: ${reason}`, { key: 'node_meta' });
+  const fail = (reason: string): InputError => new InputError(`node_meta invalid: ${reason}`, { key: 'node_meta' });
   const entries = Object.entries(meta);
   if (entries.length > MAX_META_PAIRS) throw fail(`Node metadata cannot contain more than ${MAX_META_PAIRS} key/value pairs`);
   for (const [key, value] of entries) {
-    const pair = (reason: string): ConfigError => fail(`Couldn't load metadata pair ('${key}', '${value}'): ${reason}`);
+    const pair = (reason: string): InputError => fail(`Couldn't load metadata pair ('${key}', '${value}'): ${reason}`);
     if (key === '') throw pair('Key cannot be blank');
     if (!META_KEY.test(key)) throw pair('Key contains invalid characters');
     if (key.length > MAX_META_KEY) throw pair(`Key is too long (limit: ${MAX_META_KEY} characters)`);
@@ -141,8 +140,8 @@ function checkNodeMeta(meta: Readonly<Record<string, string>>): void {
 function checkServers(config: RuntimeConfig, raw: RawReader, warnings: string[]): void {
   const expected = raw.integer('bootstrap_expect');
   const isBootstrap = raw.boolean('bootstrap');
-  const fail = (message: string): ConfigError => new ConfigError(message, { key: 'bootstrap_expect' });
-  if (isBootstrap && !config.server) throw new ConfigError("'bootstrap = true' requires 'server = true'", { key: 'bootstrap' });
+  const fail = (message: string): InputError => new InputError(message, { key: 'bootstrap_expect' });
+  if (isBootstrap && !config.server) throw new InputError("'bootstrap = true' requires 'server = true'", { key: 'bootstrap' });
   if (expected < 0) throw fail(`bootstrap_expect cannot be ${expected}. Must be greater than or equal to zero`);
   if (expected > 0 && !config.server) throw fail("'bootstrap_expect > 0' requires 'server = true'");
   // A value of one means `bootstrap`, which -dev sets anyway.
@@ -150,14 +149,14 @@ function checkServers(config: RuntimeConfig, raw: RawReader, warnings: string[])
   if (expected > 1 && isBootstrap) throw fail("'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
   const multiplier = raw.integer('performance.raft_multiplier');
   if (multiplier < 1 || multiplier > 10) {
-    throw new ConfigError(`performance.raft_multiplier cannot be ${multiplier}. Must be between 1 and 10`, {
+    throw new InputError(`performance.raft_multiplier cannot be ${multiplier}. Must be between 1 and 10`, {
       key: 'performance.raft_multiplier',
     });
   }
   const { rejoinAgeMaxMs } = config.serverSettings;
   if (rejoinAgeMaxMs < MIN_REJOIN_AGE_MS) {
     const given = formatDuration(rejoinAgeMaxMs);
-    throw new ConfigError(`server_rejoin_age_max: duration '${given}' cannot be less than: ${formatDuration(MIN_REJOIN_AGE_MS)}`, {
+    throw new InputError(`server_rejoin_age_max: duration '${given}' cannot be less than: ${formatDuration(MIN_REJOIN_AGE_MS)}`, {
       key: 'server_rejoin_age_max',
     });
   }
@@ -178,14 +177,14 @@ function checkHeader(name: string, value: string): void {
     validateHeaderName(name);
     validateHeaderValue(name, value);
   } catch {
-    throw new ConfigError('HTTP cannot carry a header of this name or value', { key: `http_config.response_headers.${name}` });
+    throw new InputError('HTTP cannot carry a header of this name or value', { key: `http_config.response_headers.${name}` });
   }
 }
 
 function checkLimits(config: RuntimeConfig): void {
   const { soa } = config.dns;
   if (config.checkOutputMaxBytes < 1) {
-    throw new ConfigError('check_output_max_size must be positive, to discard check output use the discard_check_output flag', {
+    throw new InputError('check_output_max_size must be positive, to discard check output use the discard_check_output flag', {
       key: 'check_output_max_size',
     });
   }
@@ -194,24 +193,24 @@ function checkLimits(config: RuntimeConfig): void {
     ['a_record_limit', config.dns.aRecordLimit],
   ] as const) {
     if (value < 0) {
-      throw new ConfigError(`dns_config.${key} cannot be ${value}. Must be greater than or equal to zero`, { key: `dns_config.${key}` });
+      throw new InputError(`dns_config.${key} cannot be ${value}. Must be greater than or equal to zero`, { key: `dns_config.${key}` });
     }
   }
   for (const [key, value] of Object.entries({ refresh: soa.refresh, retry: soa.retry, expire: soa.expire, min_ttl: soa.minTtl })) {
     if (value >= 0 && value <= MAX_UINT32) continue;
-    throw new ConfigError(`dns_config.soa.${key} cannot be ${value}: expected a number from 0 to ${MAX_UINT32}`, {
+    throw new InputError(`dns_config.soa.${key} cannot be ${value}: expected a number from 0 to ${MAX_UINT32}`, {
       key: `dns_config.soa.${key}`,
     });
   }
   for (const [name, value] of Object.entries(config.http.responseHeaders)) checkHeader(name, value);
   for (const network of config.http.allowWriteFrom) {
     if (!isNetwork(network)) {
-      throw new ConfigError(`allow_write_http_from: invalid cidr: ${network}`, { key: 'http_config.allow_write_http_from' });
+      throw new InputError(`allow_write_http_from: invalid cidr: ${network}`, { key: 'http_config.allow_write_http_from' });
     }
   }
   for (const recursor of config.dns.recursors) {
     if (/^(0\.0\.0\.0|::|\[::\])(:\d+)?$/.test(recursor)) {
-      throw new ConfigError('DNS recursor address cannot be 0.0.0.0, :: or [::]', { key: 'recursors' });
+      throw new InputError('DNS recursor address cannot be 0.0.0.0, :: or [::]', { key: 'recursors' });
     }
   }
 }
@@ -220,7 +219,7 @@ function checkAddressesUnique(config: RuntimeConfig): void {
   const used = new Map<string, string>();
   const claim = (name: string, address: string): void => {
     const other = used.get(address);
-    if (other !== undefined) throw new ConfigError(`${name} address ${address} already configured for ${other}`);
+    if (other !== undefined) throw new InputError(`${name} address ${address} already configured for ${other}`);
     used.set(address, name);
   };
   for (const { host, port } of config.dnsListen) claim('DNS', joinHostPort(host, port));
@@ -236,7 +235,7 @@ function checkAddressesUnique(config: RuntimeConfig): void {
 function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
   const { statsdAddress, prefixFilter } = telemetry;
   if (statsdAddress !== '' && !parseHostPort(statsdAddress)?.port) {
-    throw new ConfigError(`telemetry.statsd_address ${JSON.stringify(statsdAddress)} is not host:port`, {
+    throw new InputError(`telemetry.statsd_address ${JSON.stringify(statsdAddress)} is not host:port`, {
       key: 'telemetry.statsd_address',
     });
   }
@@ -260,9 +259,9 @@ function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
 
 function validateOtlp({ endpoint, intervalMs }: RuntimeConfig['telemetry']['otlp']): void {
   if (!endpoint.isEmpty && !/^https?:$/.test(URL.parse(endpoint.reveal())?.protocol ?? '')) {
-    throw new ConfigError('telemetry.otlp_endpoint must be a URL with http:// or https://', { key: 'telemetry.otlp_endpoint' });
+    throw new InputError('telemetry.otlp_endpoint must be a URL with http:// or https://', { key: 'telemetry.otlp_endpoint' });
   }
-  if (intervalMs < 1000) throw new ConfigError('telemetry.otlp_interval must be at least 1s', { key: 'telemetry.otlp_interval' });
+  if (intervalMs < 1000) throw new InputError('telemetry.otlp_interval must be at least 1s', { key: 'telemetry.otlp_interval' });
 }
 
 /** Checks `data_dir`. A missing folder is created at start. */
@@ -276,7 +275,7 @@ function checkDataDir({ dataDir }: RuntimeConfig, files: Pick<ConfigFiles, 'isDi
     // One of the folders above it is a file.
     isFolder = error.message !== 'not a directory';
   }
-  if (!isFolder) throw new ConfigError(`data_dir ${JSON.stringify(dataDir)} is not a directory`, { key: 'data_dir' });
+  if (!isFolder) throw new InputError(`data_dir ${JSON.stringify(dataDir)} is not a directory`, { key: 'data_dir' });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { checkDefinition, DecodeError, decode, schema, serviceDefinition } from '@lictor/protocol';
+import { checkDefinition, decode, DecodeError, schema, serviceDefinition } from '@lictor/protocol/internal';
 import { ALL_OPTIONS, type Option, type OptionType } from '../options/index.ts';
 import type { RawConfig } from './raw.ts';
 

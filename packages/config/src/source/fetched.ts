@@ -1,4 +1,4 @@
-import { ConfigError } from '../config-error.ts';
+import { InputError } from '@lictor/protocol/internal';
 import { type KnownOption, OPTIONS_BY_KEY } from '../options/index.ts';
 import type { Origins } from './origins.ts';
 import { parseConfigText } from './parse-text.ts';
@@ -41,11 +41,11 @@ export const FETCHABLE_KEYS: ReadonlySet<string> = new Set<KnownOption['key']>([
 const CA_FILE = 'tls.internal_rpc.ca_file';
 const CA_PATH = 'tls.internal_rpc.ca_path';
 
-/** Decodes fetched settings by the rules for files. @throws ConfigError for an invalid value, and for an option that cannot be fetched */
+/** Decodes fetched settings by the rules for files. @throws InputError for an invalid value, and for an option that cannot be fetched */
 export function readFetchedLayer({ name, options, caFile }: FetchedLayer, origins: Origins): RawConfig {
   const { values } = parseConfigText({ name, format: 'json', text: JSON.stringify(options) }, origins);
   const refused = [...values.keys()].filter((key) => !FETCHABLE_KEYS.has(key));
-  if (refused.length > 0) throw new ConfigError(`only the agent's own files and flags can set ${refused.join(', ')}`, { file: name });
+  if (refused.length > 0) throw new InputError(`only the agent's own files and flags can set ${refused.join(', ')}`, { file: name });
   return caFile === undefined ? values : new Map([...values, [CA_FILE, caFile]]);
 }
 

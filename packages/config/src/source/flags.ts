@@ -1,5 +1,4 @@
-import { DecodeError } from '@lictor/protocol';
-import { ConfigError } from '../config-error.ts';
+import { DecodeError, InputError } from '@lictor/protocol/internal';
 import { inertWarning, type Option, OPTIONS_BY_FLAG } from '../options/index.ts';
 import { decodeOption } from './decode-option.ts';
 import type { RawConfig } from './raw.ts';
@@ -16,7 +15,7 @@ export interface FlagSources {
   readonly origins: ReadonlyMap<string, string>;
 }
 
-/** @throws ConfigError */
+/** @throws InputError */
 export function readFlags(flags: FlagValues): FlagSources {
   const lists = new Map<string, unknown>();
   const values = new Map<string, unknown>();
@@ -90,6 +89,6 @@ function decodeBoolean(option: Option, text: string): boolean {
   throw invalid(option, text, 'expected true or false');
 }
 
-function invalid(option: Option, text: string, reason: string): ConfigError {
-  return new ConfigError(`invalid value ${JSON.stringify(text)}: ${reason}`, { file: `-${option.flag}` });
+function invalid(option: Option, text: string, reason: string): InputError {
+  return new InputError(`invalid value ${JSON.stringify(text)}: ${reason}`, { file: `-${option.flag}` });
 }

@@ -1,5 +1,4 @@
-import type { InputPlace } from '@lictor/protocol';
-import type { InputDocument } from '@lictor/protocol/internal';
+import type { InputDocument, InputPlace } from '@lictor/protocol/internal';
 
 type Steps = readonly string[];
 

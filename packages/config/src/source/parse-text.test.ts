@@ -1,13 +1,13 @@
+import { InputError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { ConfigError } from '../config-error.ts';
 import { Origins } from './origins.ts';
 import { type ConfigFormat, parseConfigText } from './parse-text.ts';
 
-function problem(format: ConfigFormat, text: string): ConfigError {
+function problem(format: ConfigFormat, text: string): InputError {
   try {
     parseConfigText({ name: `a.${format}`, format, text }, new Origins());
   } catch (error) {
-    if (error instanceof ConfigError) return error;
+    if (error instanceof InputError) return error;
     throw error;
   }
   throw new Error('accepted');

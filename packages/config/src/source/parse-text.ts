@@ -1,5 +1,13 @@
-import { DecodeError, type HclDocument, InputError, type InputPlace } from '@lictor/protocol';
-import { type InputFormat, joinInputErrors, locateFaults, parseInput } from '@lictor/protocol/internal';
+import {
+  InputError,
+  DecodeError,
+  type HclDocument,
+  type InputFormat,
+  type InputPlace,
+  joinInputErrors,
+  locateFaults,
+  parseInput,
+} from '@lictor/protocol/internal';
 import { ALL_OPTIONS, inertWarning, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
 import { decodeOption } from './decode-option.ts';
 import { IMPLIED_OPTIONS } from './deprecated.ts';

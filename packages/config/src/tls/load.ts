@@ -1,5 +1,5 @@
 import { loadTlsFiles, TlsFileError, type TlsMaterial } from '@lictor/pki/tls';
-import { InputError, LictorError } from '@lictor/protocol';
+import { InputError, LictorError } from '@lictor/protocol/internal';
 import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
 
 /** The contents of the agent's TLS files. */

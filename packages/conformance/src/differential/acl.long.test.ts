@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { populate, tryPolicies } from './acl-trial.ts';

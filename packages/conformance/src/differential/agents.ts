@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '@lictor/protocol/testing';
+import { freePorts } from '@lictor/base/testing';
 import { TestProcess } from '@lictor/test-kit';
 import { exchange } from '../replay/exchange.ts';
 

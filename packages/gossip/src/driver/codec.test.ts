@@ -1,4 +1,4 @@
-import { systemRandom } from '@lictor/protocol/system';
+import { systemRandom } from '@lictor/base/system';
 import { expect, it } from 'vitest';
 import { Envelope } from '../keyring/envelope.ts';
 import { Keyring } from '../keyring/keyring.ts';

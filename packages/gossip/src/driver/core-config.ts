@@ -1,6 +1,6 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import { GossipError } from '../errors.ts';
-import type { SerfOptions, SerfDeps } from '../serf/index.ts';
+import type { SerfDeps, SerfOptions } from '../serf/index.ts';
 import { type Address, type AliveMessage, PROTOCOL_VERSIONS } from '../swim/index.ts';
 import { isAddress, PACKET_HEAD_BYTES, sizeOfPart } from '../wire/index.ts';
 import { parseAddress } from './address.ts';

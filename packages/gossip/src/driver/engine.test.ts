@@ -1,5 +1,5 @@
-import { type Clock, silentLogger, silentMetrics, type Timer } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { type Clock, seededRandom, silentLogger, silentMetrics, type Timer } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { LAN_PROFILE } from './options.ts';
 import { GossipPool } from './pool.ts';

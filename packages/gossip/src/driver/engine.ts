@@ -1,5 +1,4 @@
-import { type BucketRate, TokenBucket } from '@lictor/base';
-import type { Timer } from '@lictor/protocol';
+import { type BucketRate, type Timer, TokenBucket } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import { Envelope, type Keyring } from '../keyring/index.ts';
 import { Serf, type SerfEvent } from '../serf/index.ts';
@@ -8,8 +7,8 @@ import { isAddress } from '../wire/index.ts';
 import { parseAddress } from './address.ts';
 import { AllowList } from './allow-list.ts';
 import { PoolCodec } from './codec.ts';
-import { coreOptions, coreDeps } from './core-config.ts';
-import type { PoolOptions, PoolDeps } from './options.ts';
+import { coreDeps, coreOptions } from './core-config.ts';
+import type { PoolDeps, PoolOptions } from './options.ts';
 import { PoolMetrics } from './pool-metrics.ts';
 
 /** When a timer fires later than this, the event loop was busy. Waiting messages are then read before the core may judge other members. */

@@ -1,14 +1,14 @@
 import { createSocket } from 'node:dgram';
 import { connect, type Socket } from 'node:net';
 import { deflateRawSync } from 'node:zlib';
-import { Secret } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Envelope, Keyring } from '../keyring/index.ts';
-import { encodePacket, encodeStreamMessage } from '../wire/index.ts';
 import { aliveOf } from '../testing/driven-swim.ts';
+import { encodePacket, encodeStreamMessage } from '../wire/index.ts';
 import { parseAddress } from './address.ts';
 import { frame } from './framing.ts';
 import { NodeTransport, type NodeTransportOptions } from './node-transport.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Keyring } from '../keyring/index.ts';
 import type { SerfQuery } from '../serf/index.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { decodeKey, type Keyring } from '../keyring/index.ts';
 import { INTERNAL_QUERY_PREFIX, type SerfQuery } from '../serf/index.ts';
 import type { QueryResponse } from '../types.ts';

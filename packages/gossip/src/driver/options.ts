@@ -1,7 +1,8 @@
-import type { Clock, Logger, Member, MetricLabels, Metrics, Random, Secret } from '@lictor/protocol';
+import type { Clock, Logger, MetricLabels, Metrics, Random } from '@lictor/base';
+import type { Member, Secret } from '@lictor/protocol/internal';
 import { GossipError } from '../errors.ts';
-import { SERF_LIMITS, SERF_TIMING, type SerfLimits, type SerfTiming } from '../serf/index.ts';
 import { LAN_TIMING, LOCAL_TIMING, WAN_TIMING } from '../profiles.ts';
+import { SERF_LIMITS, SERF_TIMING, type SerfLimits, type SerfTiming } from '../serf/index.ts';
 import { DEFAULT_SWIM_LIMITS, type SwimLimits, type SwimTiming } from '../swim/index.ts';
 import { MAX_ID_BYTES, MAX_NAME_BYTES, MAX_TAGS, MAX_TAGS_BYTES } from '../wire/index.ts';
 import type { Transport } from './ports.ts';

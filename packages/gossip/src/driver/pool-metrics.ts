@@ -1,4 +1,4 @@
-import type { Logger, MetricLabels, Metrics } from '@lictor/protocol';
+import type { Logger, MetricLabels, Metrics } from '@lictor/base';
 import type { Serf, SerfEvent } from '../serf/index.ts';
 import type { Message, Notice } from '../swim/index.ts';
 import type { MembershipEvent } from '../types.ts';

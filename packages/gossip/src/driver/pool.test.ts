@@ -1,4 +1,4 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { alive, KEYS, Pools, QUICK_PROFILE } from './testing/pools.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import { GossipError, malformed } from '../errors.ts';
 import { MAX_LABEL_BYTES } from '../wire/limits.ts';
 import { type Keyring, nonceBytes, SEAL_BYTES } from './keyring.ts';

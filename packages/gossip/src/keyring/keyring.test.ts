@@ -1,6 +1,6 @@
 import { createCipheriv } from 'node:crypto';
-import { Secret } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Envelope } from './envelope.ts';
 import { Keyring, MAX_KEYS } from './keyring.ts';

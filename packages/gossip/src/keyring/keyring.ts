@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { GossipError } from '../errors.ts';
 
 /** The key sizes of AES-128, AES-192 and AES-256. */

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { Coordinate } from '../types.ts';
 import { decodeCoordinate, encodeCoordinate } from '../wire/serf-codec.ts';
 import { Vivaldi } from './vivaldi.ts';

@@ -1,8 +1,7 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Random, randomInteger } from '@lictor/base';
 import type { QueryResponse } from '../types.ts';
-import type { SerfEvent } from './effects.ts';
 import type { QueryMessage, QueryResponseMessage } from '../wire/serf-message.ts';
+import type { SerfEvent } from './effects.ts';
 
 interface OutgoingQuery {
   readonly message: QueryMessage;

@@ -1,5 +1,5 @@
-import { randomInteger } from '@lictor/base';
-import { parseDuration, type Random } from '@lictor/protocol';
+import { type Random, randomInteger } from '@lictor/base';
+import { parseDuration } from '@lictor/protocol/internal';
 import type { NodeView } from '../swim/index.ts';
 import type { Member, MembershipEvent, MemberStatus } from '../types.ts';
 import type { Intent, LeaveIntent } from '../wire/serf-message.ts';

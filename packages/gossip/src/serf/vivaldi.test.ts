@@ -1,8 +1,8 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Coordinate } from '../types.ts';
 import { SerfCluster } from '../testing/serf-cluster.ts';
+import type { Coordinate } from '../types.ts';
 import { distance, isPlausible, MAX_ERROR, MIN_HEIGHT, ORIGIN } from './coordinate.ts';
 import { Vivaldi } from './vivaldi.ts';
 

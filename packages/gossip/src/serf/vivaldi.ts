@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { Coordinate } from '../types.ts';
 import { difference, distance, isPlausible, magnitude, MAX_ERROR, MIN_HEIGHT, ORIGIN, rawDistance } from './coordinate.ts';
 

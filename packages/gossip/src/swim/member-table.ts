@@ -1,5 +1,4 @@
-import { randomInteger, shuffle } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Random, randomInteger, shuffle } from '@lictor/base';
 import type { NodeView } from './effects.ts';
 import type { Address, MemberRecord, NodeState, Versions } from './message.ts';
 import type { Suspicion } from './suspicion.ts';

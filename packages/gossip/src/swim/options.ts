@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { Address, AliveMessage, MemberRecord, Message, Versions } from './message.ts';
 
 /** The current protocol version, and the range of versions that this code understands. */

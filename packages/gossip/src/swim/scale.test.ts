@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { MemberTable, type Node } from './member-table.ts';
 import { pushPullIntervalMs, retransmitLimit, suspicionTimeoutMs } from './scale.ts';

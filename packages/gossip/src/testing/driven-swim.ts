@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { LAN_TIMING } from '../profiles.ts';
 import {
   type Address,
@@ -13,9 +13,9 @@ import {
   type StreamReply,
   type StreamRequest,
   Swim,
+  type SwimDeps,
   type SwimEvent,
   type SwimOptions,
-  type SwimDeps,
 } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
 

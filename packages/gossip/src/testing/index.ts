@@ -3,4 +3,4 @@ export { addressOf, isConverged, type Observation, SimCluster, type SimOptions, 
 export type { SimCore, Traffic } from './sim-core.ts';
 export { FAST_NETWORK, type NetworkOptions, SimNetwork } from './sim-network.ts';
 export { SimNode } from './sim-node.ts';
-export { VirtualTime } from '@lictor/protocol/testing';
+export { VirtualTime } from '@lictor/base/testing';

@@ -1,5 +1,5 @@
-import { randomInteger } from '@lictor/base';
-import { seededRandom, VirtualTime } from '@lictor/protocol/testing';
+import { randomInteger, seededRandom } from '@lictor/base';
+import { VirtualTime } from '@lictor/base/testing';
 import { LAN_TIMING } from '../profiles.ts';
 import {
   type Address,

@@ -1,6 +1,4 @@
-import { randomInteger, shuffled } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { type Random, randomInteger, seededRandom, shuffled } from '@lictor/base';
 import type { Serf } from '../serf/index.ts';
 import { SerfCluster } from './serf-cluster.ts';
 import { addressOf } from './sim-cluster.ts';

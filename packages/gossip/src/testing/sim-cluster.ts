@@ -1,5 +1,5 @@
-import type { Random } from '@lictor/protocol';
-import { seededRandom, VirtualTime } from '@lictor/protocol/testing';
+import { type Random, seededRandom } from '@lictor/base';
+import { VirtualTime } from '@lictor/base/testing';
 import { LAN_TIMING } from '../profiles.ts';
 import {
   type Address,

@@ -1,7 +1,6 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Random, randomInteger } from '@lictor/base';
+import type { VirtualTime } from '@lictor/base/testing';
 import type { Address } from '../swim/index.ts';
-import type { VirtualTime } from '@lictor/protocol/testing';
 
 export interface NetworkOptions {
   /** The probability that a datagram is lost. */

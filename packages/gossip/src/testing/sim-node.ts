@@ -1,6 +1,6 @@
+import type { VirtualTime } from '@lictor/base/testing';
 import type { Address, Message, StreamMessage, SwimEffects } from '../swim/index.ts';
 import type { SimCore, Traffic } from './sim-core.ts';
-import type { VirtualTime } from '@lictor/protocol/testing';
 
 /** The environment of a node. */
 export interface NodeWorld {

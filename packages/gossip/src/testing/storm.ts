@@ -1,6 +1,4 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { type Random, randomInteger, seededRandom } from '@lictor/base';
 import type { NodeView, Swim, SwimEffects } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
 import { addressOf, SimCluster } from './sim-cluster.ts';

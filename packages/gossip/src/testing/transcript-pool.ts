@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import { LAN_TIMING } from '../profiles.ts';
 import {
   type Address,

@@ -1,14 +1,12 @@
-import { randomInteger } from '@lictor/base';
-import { type Random, Secret } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { type Random, randomInteger, seededRandom } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
 import { volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { GossipError } from '../errors.ts';
-import { Keyring } from '../keyring/index.ts';
 import { Envelope } from '../keyring/envelope.ts';
-import type { SerfMessage } from './serf-message.ts';
-import { aliveOf, hostAddress } from '../testing/driven-swim.ts';
+import { Keyring } from '../keyring/index.ts';
 import type { Message } from '../swim/index.ts';
+import { aliveOf, hostAddress } from '../testing/driven-swim.ts';
 import { decodePacket, encodePacket } from './packet.ts';
 import {
   decodeCoordinate,
@@ -18,6 +16,7 @@ import {
   encodeSerfMessage,
   encodeSerfState,
 } from './serf-codec.ts';
+import type { SerfMessage } from './serf-message.ts';
 import { decodeStreamMessage, encodeStreamMessage } from './stream-codec.ts';
 
 const MUTATIONS = volume(20_000, 200_000, 'LICTOR_FUZZ');

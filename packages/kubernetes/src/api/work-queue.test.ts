@@ -1,4 +1,5 @@
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { ControllerMetrics } from './metrics.ts';
 import { WorkQueue } from './work-queue.ts';

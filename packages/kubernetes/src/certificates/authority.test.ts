@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { seededRandom } from '@lictor/base/testing';
+import { seededRandom } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { createAuthority, isDue, issueCertificate } from './authority.ts';
 

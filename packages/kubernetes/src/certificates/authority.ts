@@ -1,7 +1,16 @@
 import type { Clock, Random } from '@lictor/base';
-import { generatePrivateKey, parseCertificate, parsePrivateKey, type Signer } from '@lictor/pki';
-import { buildAgentCa, buildHostCertificate, createSerial, parseIp, publicKeyOf } from '@lictor/pki/internal';
-import type { Secret } from '@lictor/protocol';
+import {
+  buildAgentCa,
+  buildHostCertificate,
+  createSerial,
+  generatePrivateKey,
+  parseCertificate,
+  parseIp,
+  parsePrivateKey,
+  publicKeyOf,
+  type Signer,
+} from '@lictor/pki/internal';
+import type { Secret } from '@lictor/protocol/internal';
 
 const DAY_MS = 24 * 3_600_000;
 /** Injected pods carry the CA's certificate in their specification, so a new CA means a restart of all of them. */

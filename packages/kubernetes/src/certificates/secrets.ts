@@ -1,4 +1,4 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { KubeApi } from '../api/kube-api.ts';
 import { keyOf, type KubeSecret, type ObjectName, SECRETS } from '../api/resources.ts';
 import { namesOf } from '../common/names.ts';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { seededRandom } from '@lictor/base/testing';
+import { seededRandom } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { namesOf } from '../common/names.ts';
 import { settingsWith } from '../testing/settings.ts';

@@ -1,9 +1,9 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { KubeApi } from '../api/kube-api.ts';
 import type { KubeSecret } from '../api/resources.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
-import { isDue, type IssueDeps, issueCertificate, type KeyPair } from './authority.ts';
+import { isDue, issueCertificate, type IssueDeps, type KeyPair } from './authority.ts';
 import { encodeData, mustGetSecret, mustGetText, readAuthority } from './secrets.ts';
 
 /** The annotation with the names for which the certificate in a Secret was issued, as they were written. */

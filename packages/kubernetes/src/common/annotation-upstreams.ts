@@ -1,5 +1,4 @@
-import { decode, type Upstream } from '@lictor/protocol';
-import { upstream as upstreamSchema } from '@lictor/protocol/internal';
+import { decode, type Upstream, upstream as upstreamSchema } from '@lictor/protocol/internal';
 import type { Parser } from './annotation-reader.ts';
 import { invalid, listOf } from './annotation-values.ts';
 

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { namespaceWith, podWith } from '../testing/pod-drafts.ts';
+import { namespaceWith, draftWith } from '../testing/pod-drafts.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { parsePodOptions, POD_ANNOTATIONS, type PodOptions } from './annotations.ts';
 
 const SETTINGS = settingsWith();
 
 function optionsOf(annotations: Record<string, string>, settings = SETTINGS, namespace = namespaceWith()): PodOptions {
-  const { options, problems } = parsePodOptions(podWith(annotations), settings, namespace);
+  const { options, problems } = parsePodOptions(draftWith(annotations), settings, namespace);
   expect(problems).toEqual([]);
   return options;
 }
@@ -73,7 +73,7 @@ describe('the annotations of a pod', () => {
     expect(optionsOf({}, SETTINGS, opaque).transparent).toBeUndefined();
     expect(optionsOf({ 'transparent-proxy': 'T' }, SETTINGS, opaque).transparent).toBeDefined();
     expect(optionsOf({}, SETTINGS, namespaceWith({ 'consul-dns': '0' })).transparent?.redirectsDns).toBe(false);
-    expect(parsePodOptions(podWith({}), SETTINGS, namespaceWith({ 'consul-dns': 'no' })).problems).toEqual([
+    expect(parsePodOptions(draftWith({}), SETTINGS, namespaceWith({ 'consul-dns': 'no' })).problems).toEqual([
       'the label consul.hashicorp.com/consul-dns of the namespace: "no" is not true or false',
     ]);
   });
@@ -128,13 +128,13 @@ describe('the annotations of a pod', () => {
     ['envoy-extra-args', '-l "debug', '"-l \\"debug" is not a command line'],
     ['consul-sidecar-user-volume', '[{}]', '"[{}]" is not a JSON list'],
   ])('name %s in the problem with %j', (name, text, problem) => {
-    const { problems } = parsePodOptions(podWith({ 'enable-metrics': 'true', [name]: text }), SETTINGS);
+    const { problems } = parsePodOptions(draftWith({ 'enable-metrics': 'true', [name]: text }), SETTINGS);
     expect(problems).toEqual([expect.stringContaining(`metadata.annotations[consul.hashicorp.com/${name}]: ${problem}`)]);
   });
 
   it('need all three files for metrics with TLS', () => {
     const annotations = { 'enable-metrics': 'true', 'prometheus-ca-path': '/ca', 'prometheus-cert-file': '/cert' };
-    expect(parsePodOptions(podWith(annotations), SETTINGS).problems).toEqual([
+    expect(parsePodOptions(draftWith(annotations), SETTINGS).problems).toEqual([
       expect.stringContaining('prometheus-key-file]: is required'),
     ]);
     expect(optionsOf({ ...annotations, 'prometheus-key-file': '/key' }).metrics?.tls).toEqual({ ca: '/ca', cert: '/cert', key: '/key' });

@@ -1,8 +1,8 @@
 import type { V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import { validateServiceMeta } from '@lictor/mesh/internal';
-import type { Upstream } from '@lictor/protocol';
+import type { Upstream } from '@lictor/protocol/internal';
 import type { Json, Namespace } from '../api/resources.ts';
-import { AnnotationReader, annotationField, type PodDraft } from './annotation-reader.ts';
+import { annotationField, AnnotationReader, type PodDraft } from './annotation-reader.ts';
 import { upstreamsOf } from './annotation-upstreams.ts';
 import * as value from './annotation-values.ts';
 import { type CompatibilityVersion, CURRENT_VERSION, FIRST_VERSION } from './compatibility.ts';

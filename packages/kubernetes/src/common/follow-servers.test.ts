@@ -1,4 +1,5 @@
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import type { Answer } from '@lictor/sdk';
 import { describe, expect, it } from 'vitest';
 import { followServers } from './follow-servers.ts';

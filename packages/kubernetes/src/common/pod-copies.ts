@@ -1,4 +1,4 @@
-import { decode, schema } from '@lictor/protocol';
+import { decode, schema } from '@lictor/protocol/internal';
 import type { Pod } from '../api/resources.ts';
 import type { Container, PodDraft } from './annotation-reader.ts';
 import { GROUP } from './names.ts';

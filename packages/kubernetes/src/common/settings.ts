@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 
 const { boolean, integer, list, object, oneOf, record, string } = schema;
 

@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import { isObject } from '@lictor/base';
-import { decode, Secret } from '@lictor/protocol';
+import { decode, Secret } from '@lictor/protocol/internal';
 import { KubeClient, type KubeClientDeps } from '../api/client.ts';
 import type { KubeApi } from '../api/kube-api.ts';
 import { CONFIG_MAPS, keyOf, PODS } from '../api/resources.ts';

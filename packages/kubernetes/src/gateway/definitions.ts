@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { type Definition, definitionOf } from '../resources/definitions.ts';
 
 const { boolean, integer, list, object, oneOf, record, string, typeOf, unknown } = schema;

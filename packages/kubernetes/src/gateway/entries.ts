@@ -1,4 +1,4 @@
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 import type { KubeObject } from '../api/resources.ts';
 import type { EntryName } from '../resources/entry-plan.ts';
 import { namespaceOf } from './objects.ts';

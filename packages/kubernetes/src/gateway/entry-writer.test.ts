@@ -1,5 +1,5 @@
-import { runToEnd } from '@lictor/base';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/base/testing';
+import { runToEnd, seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { entryKeyOf } from '../resources/entry-plan.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Steps } from '@lictor/base';
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 import { EntryKeeper, type EntryKeeperDeps, type EntryOutcome } from '../resources/entry-keeper.ts';
 import { entryKeyOf, type EntryName, type EntryOwner, type EntryWish } from '../resources/entry-plan.ts';
 import { type GatewayEntry, NO_BACKEND, type WantedEntry } from './entries.ts';

@@ -1,5 +1,5 @@
 import { findFilterProblem, type HttpRouteRule } from '@lictor/mesh/internal';
-import { parseDuration } from '@lictor/protocol';
+import { parseDuration } from '@lictor/protocol/internal';
 import { GROUP } from '../common/names.ts';
 import { isProblem, Problem, unsupported } from './conditions.ts';
 import { findJwtDemand, JWT_UNSUPPORTED } from './consul-objects.ts';

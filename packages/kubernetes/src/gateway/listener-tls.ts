@@ -1,10 +1,10 @@
 import { memoised } from '@lictor/base';
-import { parseConfigEntry } from '@lictor/mesh';
-import { LictorError } from '@lictor/protocol';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import type { KubeSecret } from '../api/resources.ts';
 import { type CaBundle, resolveCas } from './ca-certificates.ts';
 import { Problem, unsupported } from './conditions.ts';
-import { type GatewayEntry, entryHead, entryNameOf } from './entries.ts';
+import { entryHead, entryNameOf, type GatewayEntry } from './entries.ts';
 import { type Gateway, type Listener, namespaceOf, type Reference } from './objects.ts';
 import { describeKind, describeMissing, findMissingGrant, type Referrer, targetOf } from './references.ts';
 import type { View } from './view.ts';

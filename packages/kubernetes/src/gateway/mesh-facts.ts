@@ -1,5 +1,5 @@
 import { protocolOf } from '@lictor/mesh/internal';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import type { Answer, QueryOptions } from '@lictor/sdk';
 import { ENDPOINT_SLICES, nameOfKey, PODS, SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';

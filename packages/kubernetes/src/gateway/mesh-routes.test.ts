@@ -1,6 +1,5 @@
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { compileRouteMatch, findOwnField } from '@lictor/mesh/internal';
-import type { RouterNode } from '@lictor/protocol';
+import { compileChain, compileRouteMatch, findOwnField, parseConfigEntry } from '@lictor/mesh/internal';
+import type { RouterNode } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { prefix, to, World } from './testing/world.ts';
 

@@ -1,12 +1,12 @@
-import { decode, schema } from '@lictor/protocol';
+import { decode, schema } from '@lictor/protocol/internal';
 import type { ApiBindingRule, BindingRuleInput } from '@lictor/sdk';
 import type { Informer } from '../api/informer.ts';
 import type { ServiceAccount } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
+import { ignoreMissing } from '../common/missing.ts';
 import { namesOf } from '../common/names.ts';
 import type { Claim } from './claim.ts';
 import { bindingRulesOf, effectOf, gatewayPolicyOf, MANAGED, nameOfRule } from './grants.ts';
-import { ignoreMissing } from '../common/missing.ts';
 
 const { list, object, string } = schema;
 const linkedServices = object({ Services: list(object({ Name: string() }, { ignoresUnknownKeys: true })) });

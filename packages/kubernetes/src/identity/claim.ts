@@ -1,5 +1,5 @@
 import { isIdentityName } from '@lictor/mesh/internal';
-import type { ServiceKind } from '@lictor/protocol';
+import type { ServiceKind } from '@lictor/protocol/internal';
 import type { Settings } from '../common/settings.ts';
 
 export type GatewayKind = Exclude<ServiceKind, '' | 'connect-proxy'>;

@@ -1,5 +1,4 @@
-import { compileFilter } from '@lictor/mesh';
-import { fields } from '@lictor/mesh/internal';
+import { compileFilter, fields } from '@lictor/mesh/internal';
 import type { ApiBindingRule } from '@lictor/sdk';
 import { describe, expect, it } from 'vitest';
 import { settingsWith } from '../testing/settings.ts';

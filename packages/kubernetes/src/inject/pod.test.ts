@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Container, PodDraft } from '../common/annotation-reader.ts';
 import { parsePodOptions } from '../common/annotations.ts';
 import { originalOf } from '../common/pod-copies.ts';
-import { namespaceWith, podWith, prefixed } from '../testing/pod-drafts.ts';
+import { namespaceWith, draftWith, prefixed } from '../testing/pod-drafts.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { admitPod } from './pod.ts';
 
@@ -17,7 +17,7 @@ const PROBED: Container = {
 };
 
 function asking(annotations: Record<string, string> = {}, spec: Spec = {}): PodDraft {
-  return podWith({ 'connect-inject': 'true', ...annotations }, spec);
+  return draftWith({ 'connect-inject': 'true', ...annotations }, spec);
 }
 
 function admit(pod: PodDraft, values: object = {}, namespace = namespaceWith()) {
@@ -35,16 +35,16 @@ function inject(pod: PodDraft, values: object = {}, namespace = namespaceWith())
 }
 
 describe('the choice of pods', () => {
-  const labelled = (labels: Record<string, string>, pod = podWith({})): PodDraft => ({ ...pod, metadata: { ...pod.metadata, labels } });
+  const labelled = (labels: Record<string, string>, pod = draftWith({})): PodDraft => ({ ...pod, metadata: { ...pod.metadata, labels } });
   const meshed = namespaceWith({ 'connect-inject': 'true' });
   const all = { connectInject: { default: true } };
   const ofRelease = labelled({ app: 'lictor', release: 'lictor' });
 
   it.each([
     ['a pod that asks by a label', labelled(prefixed({ 'connect-inject': '1' })), {}, namespaceWith()],
-    ['a pod of a labelled namespace', podWith({}), {}, meshed],
+    ['a pod of a labelled namespace', draftWith({}), {}, meshed],
     ['a pod that asks in a namespace that declines', asking(), {}, namespaceWith({ 'connect-inject': 'false' })],
-    ['any pod by default', podWith({}), all, namespaceWith()],
+    ['any pod by default', draftWith({}), all, namespaceWith()],
     ["a pod with the release's labels in another namespace", ofRelease, all, namespaceWith()],
     ['a pod that only claims to be injected', labelled(prefixed({ 'connect-inject-status': 'injected' }), asking()), {}, namespaceWith()],
   ])('takes %s', (_, pod, values, namespace) => {
@@ -52,12 +52,12 @@ describe('the choice of pods', () => {
   });
 
   it.each([
-    ['a pod that does not ask', podWith({}), {}, namespaceWith()],
-    ['a pod that declines', labelled(prefixed({ 'connect-inject': 'true' }), podWith({ 'connect-inject': 'false' })), all, meshed],
+    ['a pod that does not ask', draftWith({}), {}, namespaceWith()],
+    ['a pod that declines', labelled(prefixed({ 'connect-inject': 'true' }), draftWith({ 'connect-inject': 'false' })), all, meshed],
     ['kube-system', asking(), {}, namespaceWith({}, 'kube-system')],
     ['a denied namespace', asking(), { connectInject: { k8sDenyNamespaces: ['shop'] } }, meshed],
     ['a namespace that is not allowed', asking(), { connectInject: { k8sAllowNamespaces: ['other'] } }, meshed],
-    ['a gateway', podWith({ 'gateway-kind': 'api-gateway' }), all, meshed],
+    ['a gateway', draftWith({ 'gateway-kind': 'api-gateway' }), all, meshed],
     ['a pod of the release', ofRelease, all, namespaceWith({}, 'lictor')],
   ])('leaves out %s', (_, pod, values, namespace) => {
     expect(admit(pod, values, namespace)).toEqual({ isAllowed: true });

@@ -1,4 +1,4 @@
-import { randomUuid } from '@lictor/protocol';
+import { randomUuid } from '@lictor/base';
 import type { KubeDeps } from '../api/informer.ts';
 import { isConflict } from '../api/kube-api.ts';
 import { keyOf, type KubeSecret, SECRETS } from '../api/resources.ts';

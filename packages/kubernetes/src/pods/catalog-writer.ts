@@ -1,13 +1,13 @@
 import { messageOf } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Node } from '@lictor/protocol';
+import type { Node } from '@lictor/protocol/internal';
 import { PODS } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
 import { Refusal, transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { isMarked, marksOf } from './instances.ts';
-import { type Change, changesOf, type NodeEntry, nodeEntriesOf, type Tenant } from './node-changes.ts';
+import { type Change, changesOf, nodeEntriesOf, type NodeEntry, type Tenant } from './node-changes.ts';
 
 /** The transactions of one node that are under way together, so that the servers can sync them in one write. */
 const PARALLEL_CHANGES = 8;

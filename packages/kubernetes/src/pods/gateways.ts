@@ -1,4 +1,4 @@
-import type { ServiceAddress } from '@lictor/protocol';
+import type { ServiceAddress } from '@lictor/protocol/internal';
 import type { Pod, Service } from '../api/resources.ts';
 import { AnnotationReader } from '../common/annotation-reader.ts';
 import { anyText, oneOf, portOf } from '../common/annotation-values.ts';

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { isObject, joinHostPort } from '@lictor/base';
 import { INTERCEPT_TAGS, PARTLY_MESHED_META } from '@lictor/mesh/internal';
-import type { NodeService, ServiceAddress } from '@lictor/protocol';
+import type { NodeService, ServiceAddress } from '@lictor/protocol/internal';
 import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { isExcludedInbound, type PodOptions } from '../common/annotations.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { ServiceAddress } from '@lictor/protocol';
+import type { ServiceAddress } from '@lictor/protocol/internal';
 import type { Pod, Service } from '../api/resources.ts';
 import { runningContainers } from '../common/annotation-values.ts';
 import type { ServiceOptions } from '../common/annotations.ts';

@@ -1,4 +1,4 @@
-import type { Upstream } from '@lictor/protocol';
+import type { Upstream } from '@lictor/protocol/internal';
 import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { parsePodOptions } from '../common/annotations.ts';
 import { DATAPLANE, GATEWAY_KIND, isNamespaceAllowed } from '../common/names.ts';
@@ -7,9 +7,9 @@ import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { NameTable } from '../identity/name-table.ts';
 import type { VirtualIp } from './address-book.ts';
-import { type PodGateway, parseGateway } from './gateways.ts';
+import { parseGateway, type PodGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
-import { accountOf, callerOnly, clusterIpsOf, type ProvidedService, meshServicesOf, withAccountFirst } from './mesh-services.ts';
+import { accountOf, callerOnly, clusterIpsOf, meshServicesOf, type ProvidedService, withAccountFirst } from './mesh-services.ts';
 import { isFinished } from './objects.ts';
 import type { ProtocolVote } from './protocols.ts';
 

@@ -1,8 +1,8 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { GROUP } from '../common/names.ts';
 import { specTypeOf } from './entry-spec.ts';
 import { ENTERPRISE_KINDS, ENTRY_KINDS, PEERING_KINDS, REGISTRATIONS, type ResourceKind, VERSION } from './kinds.ts';
-import { type OpenApiSchema, openApiOf } from './open-api.ts';
+import { openApiOf, type OpenApiSchema } from './open-api.ts';
 import { peeringSpec } from './peering-spec.ts';
 import { registrationSpec } from './registration-spec.ts';
 

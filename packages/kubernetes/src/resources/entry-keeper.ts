@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol/internal';
 import { ApiError } from '@lictor/sdk';
 import { WorkQueue } from '../api/work-queue.ts';
 import type { ControllerContext } from '../common/context.ts';

@@ -1,4 +1,4 @@
-import { parseConfigEntry } from '@lictor/mesh';
+import { parseConfigEntry } from '@lictor/mesh/internal';
 import { describe, expect, it } from 'vitest';
 import { authorOf, ownerMeta, planEntry } from './entry-plan.ts';
 import { mayTakeEntry, syncVerdictOf } from './entry-verdict.ts';

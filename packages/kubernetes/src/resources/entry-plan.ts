@@ -1,6 +1,5 @@
-import { encodeConfigEntry, parseConfigEntry } from '@lictor/mesh';
-import { type ConfigEntry, type ConfigEntryKind, LictorError } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { encodeConfigEntry, parseConfigEntry } from '@lictor/mesh/internal';
+import { type ConfigEntry, type ConfigEntryKind, foldName, LictorError } from '@lictor/protocol/internal';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { GROUP } from '../common/names.ts';
 

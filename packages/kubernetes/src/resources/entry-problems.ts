@@ -1,5 +1,5 @@
 import { configEntryTypeOf } from '@lictor/mesh/internal';
-import { type ConfigEntryKind, type schema, WILDCARD } from '@lictor/protocol';
+import { type ConfigEntryKind, type schema, WILDCARD } from '@lictor/protocol/internal';
 import { camelCase } from './open-api.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,7 +1,6 @@
 import { isObject } from '@lictor/base';
-import { parseConfigEntry } from '@lictor/mesh';
-import { configEntryTypeOf, validateExtensions } from '@lictor/mesh/internal';
-import { type ConfigEntryKind, DecodeError, LictorError, schema } from '@lictor/protocol';
+import { configEntryTypeOf, parseConfigEntry, validateExtensions } from '@lictor/mesh/internal';
+import { type ConfigEntryKind, DecodeError, LictorError, schema } from '@lictor/protocol/internal';
 import { locateProblems } from './entry-problems.ts';
 import type { EntryResourceKind, Resource } from './kinds.ts';
 import { camelCase } from './open-api.ts';

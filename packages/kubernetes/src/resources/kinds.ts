@@ -1,4 +1,4 @@
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 import { type KubeObject, type ResourceType, resourceType } from '../api/resources.ts';
 import { GROUP } from '../common/names.ts';
 

@@ -1,4 +1,4 @@
-import type { schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol/internal';
 
 /** A structural schema, as a CustomResourceDefinition holds it. */
 export interface OpenApiSchema {

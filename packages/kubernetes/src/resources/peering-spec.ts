@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { GROUP } from '../common/names.ts';
 import type { Resource } from './kinds.ts';
 import { findMissing, type Reading, readSpec } from './spec.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Peering } from '@lictor/protocol';
+import type { Peering } from '@lictor/protocol/internal';
 import { isConflict, KubeError } from '../api/kube-api.ts';
 import { type KubeSecret, type ObjectName, SECRETS } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';

@@ -1,5 +1,5 @@
 import { validateNodeMeta, validateServiceMeta, validateWeights } from '@lictor/mesh/internal';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import type { Registration } from '@lictor/sdk';
 import type { Resource } from './kinds.ts';
 import { findMissing, findTenancyProblems, type Reading, readSpec } from './spec.ts';

@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import { type ConfigEntryKind, WILDCARD } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ConfigEntryKind, foldName, WILDCARD } from '@lictor/protocol/internal';
 import { type LocalName, type NameTable, suffixOf } from '../identity/name-table.ts';
 import { claimedNameOf } from './entry-spec.ts';
 import type { EntryResourceKind, Resource } from './kinds.ts';

@@ -1,4 +1,4 @@
-import { DecodeError, decode, type schema } from '@lictor/protocol';
+import { decode, DecodeError, type schema } from '@lictor/protocol/internal';
 import type { Resource } from './kinds.ts';
 import { camelCase } from './open-api.ts';
 

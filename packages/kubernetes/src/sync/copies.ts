@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Steps } from '@lictor/base';
-import type { NodeService } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { foldName, type NodeService } from '@lictor/protocol/internal';
 import type { ApiCheckServiceNode, TxnOperationRequest } from '@lictor/sdk';
 import { READINESS_TYPE, readinessOf, readinessOperations } from '../common/catalog-txn.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';

@@ -10,7 +10,7 @@ export function prefixed(texts: Texts): Texts {
 }
 
 /** Returns a pod whose one container has the port `http` at 8080. The annotations are given without their prefix. */
-export function podWith(annotations: Texts, spec: Partial<PodDraft['spec']> = {}): PodDraft {
+export function draftWith(annotations: Texts, spec: Partial<PodDraft['spec']> = {}): PodDraft {
   const app = { name: 'app', image: 'app', ports: [{ name: 'http', containerPort: 8080 }] };
   return { metadata: { name: 'web-1', annotations: prefixed(annotations) }, spec: { containers: [app], ...spec } };
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { isObject } from '@lictor/base';
-import { decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol/internal';
 import { parse } from 'yaml';
 import { type Settings, settingsSchema } from '../common/settings.ts';
 

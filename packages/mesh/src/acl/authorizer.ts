@@ -1,4 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/protocol';
+import type { AclAccess, AclResource } from '@lictor/protocol/internal';
 
 export type { AclAccess, AclResource };
 

@@ -1,12 +1,5 @@
 import { WeakValueMap } from '@lictor/base';
-import {
-  type AclAccess,
-  type AclObservation,
-  type AclResource,
-  type AclRuleSource,
-  type AclSettings,
-  type ResolvedToken,
-} from '@lictor/protocol';
+import type { AclAccess, AclObservation, AclResource, AclRuleSource, AclSettings, ResolvedToken } from '@lictor/protocol/internal';
 import type { Authorizer } from './authorizer.ts';
 import { parseRules } from './parse-rules.ts';
 import { Permissions } from './permissions.ts';

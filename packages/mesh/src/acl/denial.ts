@@ -1,5 +1,13 @@
-import { type AclAccess, type AclResource, LictorError } from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES, ANONYMOUS_ACCESSOR_ID, type Permission, type RequiredAccess } from '@lictor/protocol/internal';
+import {
+  ACL_ACCESSES,
+  ACL_RESOURCES,
+  type AclAccess,
+  type AclResource,
+  ANONYMOUS_ACCESSOR_ID,
+  LictorError,
+  type Permission,
+  type RequiredAccess,
+} from '@lictor/protocol/internal';
 import type { Authorizer } from './authorizer.ts';
 import { hasNames } from './rule.ts';
 

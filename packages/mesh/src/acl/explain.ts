@@ -1,5 +1,11 @@
-import { type AclAccess, type AclExplanation, type AclResource, type ResolvedToken, WILDCARD } from '@lictor/protocol';
-import { ACL_ACCESSES } from '@lictor/protocol/internal';
+import {
+  ACL_ACCESSES,
+  type AclAccess,
+  type AclExplanation,
+  type AclResource,
+  type ResolvedToken,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { ruleFor } from './least-policy.ts';
 import { parseRules } from './parse-rules.ts';
 import { followsOperator, Permissions, ruleResourceOf } from './permissions.ts';

@@ -1,4 +1,4 @@
-import type { HiddenShare } from '@lictor/protocol';
+import type { HiddenShare } from '@lictor/protocol/internal';
 import { type AclAccess, type AclResource, type Authorizer, unobserved } from './authorizer.ts';
 
 /**

@@ -1,5 +1,4 @@
-import { WILDCARD } from '@lictor/protocol';
-import type { RequiredAccess } from '@lictor/protocol/internal';
+import { type RequiredAccess, WILDCARD } from '@lictor/protocol/internal';
 import { type AclLevel, beats, comparableName, formatRule, hasNames, type PolicyRule } from './rule.ts';
 
 /** The narrowest rule that allows one access. */

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 const MESSAGE = 'Permission denied: the servers that know the token cannot be reached, and acl.down_policy is "deny"';
 

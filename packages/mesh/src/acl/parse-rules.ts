@@ -1,5 +1,12 @@
-import { type HclDocument, InputError, type InputPlace } from '@lictor/protocol';
-import { ACL_RESOURCES, closestTo, parseTolerantInput, RepeatedValues } from '@lictor/protocol/internal';
+import {
+  ACL_RESOURCES,
+  closestTo,
+  InputError,
+  type HclDocument,
+  type InputPlace,
+  parseTolerantInput,
+  RepeatedValues,
+} from '@lictor/protocol/internal';
 import { ACL_LEVELS, type AclLevel, hasNames, type PolicyRule } from './rule.ts';
 
 type Path = readonly (string | number)[];

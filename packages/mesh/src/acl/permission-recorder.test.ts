@@ -1,5 +1,6 @@
-import { type AclObservation, LictorError, type ResolvedToken, Secret, type ServerRpc, silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { type AclObservation, LictorError, type ResolvedToken, Secret, type ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createPermissionRecorder } from './permission-recorder.ts';
 

@@ -1,14 +1,12 @@
-import { type BatchDelivery, BatchSender, type BatchSenderOptions } from '@lictor/base';
+import { type BatchDelivery, BatchSender, type BatchSenderOptions, type Clock, type Logger } from '@lictor/base';
 import {
   type AclObservation,
   type AclResource,
-  type Clock,
   LictorError,
-  type Logger,
   type ResolvedToken,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import type { AclObserver } from './authorizers.ts';
 
 export interface PermissionRecorderDeps {

@@ -1,5 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/protocol';
-import { ACL_ACCESSES, ACL_RESOURCES, type RequiredAccess } from '@lictor/protocol/internal';
+import { ACL_ACCESSES, ACL_RESOURCES, type AclAccess, type AclResource, type RequiredAccess } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { leastPolicy } from './least-policy.ts';

@@ -1,4 +1,4 @@
-import { type AclAccess, type AclResource, WILDCARD } from '@lictor/protocol';
+import { type AclAccess, type AclResource, WILDCARD } from '@lictor/protocol/internal';
 import { type AclLevel, beats, comparableName, grants, hasNames, type PolicyRule } from './rule.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { setImmediate as settled } from 'node:timers/promises';
-import { type AclSettings, type CallOptions, LictorError, type ResolvedToken, Secret, silentLogger, sleep } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger, sleep } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { type AclSettings, type CallOptions, LictorError, type ResolvedToken, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { tokenNotFound } from './denial.ts';
 import { RemoteTokens } from './remote-tokens.ts';

@@ -1,17 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type BlockingQuery, followQuery } from '@lictor/base';
+import { type BlockingQuery, type Clock, followQuery, type Logger, sleep, type Timer } from '@lictor/base';
 import {
   type AclSettings,
   type CallOptions,
-  type Clock,
   LictorError,
-  type Logger,
+  type ReadReply,
   type ResolvedToken,
   type Secret,
-  sleep,
-  type Timer,
-} from '@lictor/protocol';
-import type { ReadReply, Subscription } from '@lictor/protocol/internal';
+  type Subscription,
+} from '@lictor/protocol/internal';
 import { LRUCache } from 'lru-cache';
 import { tokenNotFound } from './denial.ts';
 import { aclOutage } from './outage.ts';

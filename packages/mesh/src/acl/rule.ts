@@ -1,5 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/protocol';
-import { ACL_ACCESSES, foldName } from '@lictor/protocol/internal';
+import { ACL_ACCESSES, type AclAccess, type AclResource, foldName } from '@lictor/protocol/internal';
 
 /** What a rule grants. Among rules for the same name, a later level of this list beats an earlier one. */
 export const ACL_LEVELS = [...ACL_ACCESSES, 'deny'] as const;

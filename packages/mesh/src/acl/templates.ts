@@ -1,4 +1,4 @@
-import type { AclGrants, AclRuleSource } from '@lictor/protocol';
+import type { AclGrants, AclRuleSource } from '@lictor/protocol/internal';
 
 /** A built-in policy, some with a name to fill in. Names, ids and rules are Consul's. */
 export interface PolicyTemplate {

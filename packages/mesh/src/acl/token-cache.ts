@@ -1,4 +1,5 @@
-import type { AclSettings, Metrics, ResolvedToken, Secret } from '@lictor/protocol';
+import type { Metrics } from '@lictor/base';
+import type { AclSettings, ResolvedToken, Secret } from '@lictor/protocol/internal';
 import { allowAll, type Authorizer } from './authorizer.ts';
 import { Authorizers } from './authorizers.ts';
 import { createPermissionRecorder, type PermissionRecorderDeps } from './permission-recorder.ts';

@@ -1,5 +1,4 @@
-import type { CheckServiceNode, Node, NodeService, NodeServices } from '@lictor/protocol';
-import type { ServiceInstance } from '@lictor/protocol/internal';
+import type { CheckServiceNode, Node, NodeService, NodeServices, ServiceInstance } from '@lictor/protocol/internal';
 import { nodeAddresses, serviceAddresses, type TranslationConfig, usesWanAddresses } from './translate.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import type { Node, NodeService } from '@lictor/protocol';
+import type { Node, NodeService } from '@lictor/protocol/internal';
 
 /** The settings of the agent that decide between LAN and WAN addresses. */
 export interface TranslationConfig {

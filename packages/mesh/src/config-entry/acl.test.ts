@@ -1,4 +1,4 @@
-import { CONFIG_ENTRY_KINDS } from '@lictor/protocol';
+import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { allowAll, type Authorizer } from '../acl/index.ts';
 import { configEntryAcl, isAuthorised } from './acl.ts';

@@ -1,4 +1,4 @@
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 import { type AclAccess, type AclResource, type Authorizer, unobserved } from '../acl/index.ts';
 
 /** One permission. Without `segment`, access to any name suffices. */

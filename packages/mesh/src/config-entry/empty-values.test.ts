@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CONFIG_ENTRY_KINDS, LictorError, parseHcl, type schema } from '@lictor/protocol';
+import { CONFIG_ENTRY_KINDS, LictorError, parseHcl, type schema } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry, parseWrittenConfigEntry } from './parse.ts';
 import { type Fields, SAMPLE_ENTRIES, type SampleEntry, typeOfKind } from './testing/samples.ts';

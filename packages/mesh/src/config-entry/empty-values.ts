@@ -1,5 +1,4 @@
-import type { schema } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { foldKey, type schema } from '@lictor/protocol/internal';
 
 /**
  * Programs write an empty block where a person leaves a field out, and their operators cannot change that. So a block that sets nothing

@@ -1,4 +1,4 @@
-import { CONFIG_ENTRY_KINDS, decode, LictorError, serviceDefinition } from '@lictor/protocol';
+import { CONFIG_ENTRY_KINDS, decode, LictorError, serviceDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluateIntention, intentionsOfEntry } from '../intention/index.ts';

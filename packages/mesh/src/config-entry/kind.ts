@@ -1,4 +1,4 @@
-import { type ConfigEntryKind, schema } from '@lictor/protocol';
+import { type ConfigEntryKind, schema } from '@lictor/protocol/internal';
 import { withoutEmptyBlocks } from './empty-values.ts';
 
 /** The fields and rules of one kind of config entry. */

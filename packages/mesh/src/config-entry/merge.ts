@@ -1,6 +1,13 @@
 import { isObject } from '@lictor/base';
-import { type ConnectProxyConfig, decode, type NodeService, type Upstream, WILDCARD } from '@lictor/protocol';
-import { type ResolvedServiceConfig, upstream } from '@lictor/protocol/internal';
+import {
+  type ConnectProxyConfig,
+  decode,
+  type NodeService,
+  type ResolvedServiceConfig,
+  type Upstream,
+  upstream,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { upstreamKey } from './resolve.ts';
 
 /** Merges central configuration into a registration, whose own settings take precedence. The input is not changed. */

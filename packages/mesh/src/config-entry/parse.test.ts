@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CONFIG_ENTRY_KINDS, LictorError, parseHcl } from '@lictor/protocol';
+import { CONFIG_ENTRY_KINDS, LictorError, parseHcl } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { KINDS } from './kinds/index.ts';
 import { checkConfigEntryKind, encodeConfigEntry, parseConfigEntry } from './parse.ts';

@@ -1,16 +1,19 @@
 import {
+  closestTo,
   CONFIG_ENTRY_KINDS,
   type ConfigEntry,
   type ConfigEntryKind,
+  InputError,
   decode,
   DecodeError,
   type DecodeOptions,
-  InputError,
   type InputPlace,
+  joinInputErrors,
   LictorError,
+  locateFaults,
   type schema,
-} from '@lictor/protocol';
-import { closestTo, joinInputErrors, locateFaults, withHint } from '@lictor/protocol/internal';
+  withHint,
+} from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
 import { joinProblems, quote, rejected } from '../problems.ts';
 import { isAbsentMember } from './empty-values.ts';

@@ -1,4 +1,4 @@
-import { type ConfigEntry, decode, type NodeService, serviceDefinition } from '@lictor/protocol';
+import { type ConfigEntry, decode, type NodeService, serviceDefinition } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { normaliseService } from '../service/index.ts';
 import { mergeServiceConfig } from './merge.ts';

@@ -1,5 +1,12 @@
-import { type ConfigEntry, decode, type NodeService, schema, WILDCARD } from '@lictor/protocol';
-import { foldName, type ResolvedServiceConfig } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  decode,
+  foldName,
+  type NodeService,
+  type ResolvedServiceConfig,
+  schema,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { type ProxyDefaults, proxyDefaultsSchema } from './kinds/proxy-defaults.ts';
 import { type ServiceDefaults, serviceDefaultsSchema } from './kinds/service-defaults.ts';
 import { type UpstreamConfig, upstreamConfig } from './kinds/upstream-config.ts';

@@ -1,5 +1,5 @@
+import { CONFIG_ENTRY_KINDS, type schema } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { CONFIG_ENTRY_KINDS, type schema } from '@lictor/protocol';
 import { configEntryTypeOf, parseConfigEntry } from './parse.ts';
 import type { DurationField, TypedConfigEntry } from './typed-entry.ts';
 

@@ -1,4 +1,4 @@
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 import type { ServiceIntentions } from '../intention/entry-schema.ts';
 import type { ApiGateway } from './kinds/api-gateway.ts';
 import type { BoundApiGateway } from './kinds/bound-api-gateway.ts';

@@ -1,5 +1,4 @@
-import { decode, type DiscoveryChain } from '@lictor/protocol';
-import { chainOverrides, isSameName } from '@lictor/protocol/internal';
+import { chainOverrides, decode, type DiscoveryChain, isSameName } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../config-entry/index.ts';
 import { compileChain } from './compile.ts';

@@ -1,5 +1,12 @@
-import type { ChainDestination, ChainNode, ChainOverrides, DiscoveryChain, RouterNode, ServiceRoute } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import {
+  type ChainDestination,
+  type ChainNode,
+  type ChainOverrides,
+  type DiscoveryChain,
+  isSameName,
+  type RouterNode,
+  type ServiceRoute,
+} from '@lictor/protocol/internal';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import { hashInteger, hashString, hashStruct } from '../go-hash.ts';
 import { quote } from '../problems.ts';

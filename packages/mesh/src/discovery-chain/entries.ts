@@ -5,7 +5,7 @@ import {
   LictorError,
   type ServiceRoute,
   type ServiceSplit,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 
 /** Finds a config entry, whatever the case of its name. */
 export type ConfigEntryLookup = (kind: ConfigEntry['Kind'], name: string) => ConfigEntry | undefined;

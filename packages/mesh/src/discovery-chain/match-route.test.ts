@@ -1,4 +1,4 @@
-import type { RouteMatch } from '@lictor/protocol';
+import type { RouteMatch } from '@lictor/protocol/internal';
 import { expect, it } from 'vitest';
 import { compileRouteMatch } from './match-route.ts';
 

@@ -1,4 +1,4 @@
-import type { RouteMatch, RouteValueMatch } from '@lictor/protocol';
+import type { RouteMatch, RouteValueMatch } from '@lictor/protocol/internal';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { compileRegex } from '../regex.ts';
 

@@ -1,5 +1,12 @@
-import { type ChainOverrides, type ChainTarget, formatDuration, parseDuration, type ResolverNode } from '@lictor/protocol';
-import { foldName, isSameName } from '@lictor/protocol/internal';
+import {
+  type ChainOverrides,
+  type ChainTarget,
+  foldName,
+  formatDuration,
+  isSameName,
+  parseDuration,
+  type ResolverNode,
+} from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 import { ChainError, type ConfigEntryLookup, protocolOf, readEntry, type ResolverEntry, type TargetChange } from './entries.ts';
 import { DEFAULT_CONNECT_TIMEOUT_MS } from './targets.ts';

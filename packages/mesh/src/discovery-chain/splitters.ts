@@ -1,5 +1,4 @@
-import type { HeaderModifiers, ResolverNode, ServiceSplit, SplitterNode } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { type HeaderModifiers, isSameName, type ResolverNode, type ServiceSplit, type SplitterNode } from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 import { ChainError, type ConfigEntryLookup, readEntry } from './entries.ts';
 import type { Resolvers } from './resolvers.ts';

@@ -1,4 +1,4 @@
-import type { ChainTarget } from '@lictor/protocol';
+import type { ChainTarget } from '@lictor/protocol/internal';
 
 export const DEFAULT_CONNECT_TIMEOUT_MS = 5000;
 

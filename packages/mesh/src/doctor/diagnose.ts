@@ -1,4 +1,4 @@
-import type { DoctorReport } from '@lictor/protocol';
+import type { DoctorReport } from '@lictor/protocol/internal';
 import { checkCertificates } from './checks/certificates.ts';
 import { checkClocks } from './checks/clocks.ts';
 import { checkDisks } from './checks/disks.ts';

@@ -1,5 +1,12 @@
-import { type DoctorCheck, type DoctorFinding, formatDuration } from '@lictor/protocol';
-import { type AgentSurvey, type Excerpt, MAX_FINDINGS, type SurveyAnswer } from '@lictor/protocol/internal';
+import {
+  type AgentSurvey,
+  type DoctorCheck,
+  type DoctorFinding,
+  type Excerpt,
+  formatDuration,
+  MAX_FINDINGS,
+  type SurveyAnswer,
+} from '@lictor/protocol/internal';
 import type { Fact, Facts } from './facts.ts';
 
 /** A check notes what it finds, and returns the summary that is shown if it passes. It depends on nothing but the facts. */

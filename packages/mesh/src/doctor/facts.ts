@@ -1,9 +1,10 @@
-import type { AutopilotServer, MemberStatus } from '@lictor/protocol';
 import type {
   AgentSurvey,
+  AutopilotServer,
   CertificateLife,
   DeniedUpstream,
   Excerpt,
+  MemberStatus,
   ScheduleStatus,
   StoppedProxy,
   UnusedEntry,

@@ -1,4 +1,4 @@
-import type { DoctorCheck, DoctorFinding } from '@lictor/protocol';
+import type { DoctorCheck, DoctorFinding } from '@lictor/protocol/internal';
 import { shellWord } from './examination.ts';
 
 /** The folder of the KV store in which the controller of each cluster has one of its own. */

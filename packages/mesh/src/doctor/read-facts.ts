@@ -1,6 +1,5 @@
 import { joinHostPort, messageOf } from '@lictor/base';
-import type { CaRoots, MemberStatus } from '@lictor/protocol';
-import type { CertificateLife } from '@lictor/protocol/internal';
+import type { CaRoots, CertificateLife, MemberStatus } from '@lictor/protocol/internal';
 import type { Authorities, Fact, MemberFact } from './facts.ts';
 
 // These functions turn the answers of the API into facts, for the agent and for a command whose agent cannot gather them.

@@ -1,6 +1,12 @@
 import { runToEnd } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { type EdgeCertificate, type EdgeConfig, type EdgeListener, type EdgeVirtualHost, isSameName } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  type EdgeCertificate,
+  type EdgeConfig,
+  type EdgeListener,
+  type EdgeVirtualHost,
+  isSameName,
+} from '@lictor/protocol/internal';
 import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { backendUpstreamsOf, upstreamNameOf } from './backends.ts';

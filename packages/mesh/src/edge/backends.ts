@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto';
-import type { ConfigEntry } from '@lictor/protocol';
-import type { EdgeUpstream } from '@lictor/protocol/internal';
+import type { ConfigEntry, EdgeUpstream } from '@lictor/protocol/internal';
 import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
 import type { GatewayLimits } from '../config-entry/kinds/upstream-config.ts';
 import { decodeCertificate } from './entries.ts';

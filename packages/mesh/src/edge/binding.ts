@@ -1,6 +1,5 @@
 import { mapInSteps, type Steps } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import { type ApiGateway, listenerKey } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { ConfigEntryLookup } from '../discovery-chain/index.ts';

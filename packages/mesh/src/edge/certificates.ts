@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { memoised } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import type { EdgeCertificate } from '@lictor/protocol/internal';
+import type { ConfigEntry, EdgeCertificate } from '@lictor/protocol/internal';
 import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { decodeCertificate } from './entries.ts';
 

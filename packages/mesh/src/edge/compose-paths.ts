@@ -1,4 +1,4 @@
-import type { RouteMatch } from '@lictor/protocol';
+import type { RouteMatch } from '@lictor/protocol/internal';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { quoteRegex } from '../regex.ts';
 

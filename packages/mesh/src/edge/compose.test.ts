@@ -1,4 +1,4 @@
-import type { HeaderModifiers, RouteMatch, ServiceRoute } from '@lictor/protocol';
+import type { HeaderModifiers, RouteMatch, ServiceRoute } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../config-entry/index.ts';

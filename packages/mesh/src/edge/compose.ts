@@ -1,5 +1,11 @@
-import { type DiscoveryChain, formatDuration, type RouteMatch, type RouterNode, type ServiceRoute } from '@lictor/protocol';
-import type { EdgeFilters } from '@lictor/protocol/internal';
+import {
+  type DiscoveryChain,
+  type EdgeFilters,
+  formatDuration,
+  type RouteMatch,
+  type RouterNode,
+  type ServiceRoute,
+} from '@lictor/protocol/internal';
 import { NS_PER_MS } from '../proxy-settings/opaque-config.ts';
 import { composePaths } from './compose-paths.ts';
 import { mergeFilters } from './filters.ts';

@@ -1,5 +1,4 @@
-import type { HeaderModifiers, RouteValueMatch } from '@lictor/protocol';
-import type { EdgeFilters, EdgeRule } from '@lictor/protocol/internal';
+import type { EdgeFilters, EdgeRule, HeaderModifiers, RouteValueMatch } from '@lictor/protocol/internal';
 import { CORS_ORIGIN, type CorsFilter } from '../config-entry/kinds/http-route.ts';
 import { quoteRegex } from '../regex.ts';
 import { headerFilters } from './filters.ts';

@@ -1,6 +1,5 @@
 import { memoised } from '@lictor/base';
-import { type ConfigEntry, type ConfigEntryKind, decode, type schema } from '@lictor/protocol';
-import { upstreamId } from '@lictor/protocol/internal';
+import { type ConfigEntry, type ConfigEntryKind, decode, type schema, upstreamId } from '@lictor/protocol/internal';
 import { apiGatewaySchema } from '../config-entry/kinds/api-gateway.ts';
 import { certificateSchema } from '../config-entry/kinds/certificates.ts';
 import { httpRouteSchema } from '../config-entry/kinds/http-route.ts';

@@ -1,5 +1,4 @@
-import type { HeaderModifiers } from '@lictor/protocol';
-import type { EdgeFilters } from '@lictor/protocol/internal';
+import type { EdgeFilters, HeaderModifiers } from '@lictor/protocol/internal';
 
 /**
  * Applies `upper` on top of `lower`. The header modifiers of `upper` run last, and its rewrite, timeouts and retry policy replace those of

@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../config-entry/index.ts';
 import { apiGatewayConfig } from './api-gateway.ts';

@@ -1,6 +1,13 @@
 import { messageOf } from '@lictor/base';
-import { formatDuration, type RouteMatch, type RouteValueMatch } from '@lictor/protocol';
-import { type EdgeFilters, type EdgeRedirect, type EdgeRule, HTTP_TOKEN } from '@lictor/protocol/internal';
+import {
+  type EdgeFilters,
+  type EdgeRedirect,
+  type EdgeRule,
+  formatDuration,
+  HTTP_TOKEN,
+  type RouteMatch,
+  type RouteValueMatch,
+} from '@lictor/protocol/internal';
 import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
 import { compileRouteMatch } from '../discovery-chain/index.ts';
 import { upstreamNameOf } from './backends.ts';

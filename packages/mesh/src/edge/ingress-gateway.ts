@@ -1,5 +1,13 @@
-import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol';
-import type { EdgeCertificate, EdgeCertificateSource, EdgeConfig, EdgeListener, EdgeVirtualHost } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  type EdgeCertificate,
+  type EdgeCertificateSource,
+  type EdgeConfig,
+  type EdgeListener,
+  type EdgeVirtualHost,
+  type GatewayService,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import type { IngressGateway } from '../config-entry/kinds/ingress-gateway.ts';
 import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { decodeIngressGateway } from './entries.ts';

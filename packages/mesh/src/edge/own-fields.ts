@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
 import { ownDestinationFields, type ServiceRouter } from '../config-entry/kinds/service-router.ts';
 import { decodeApiGateway, decodeHttpRoute, decodeTcpRoute } from './entries.ts';

@@ -1,5 +1,5 @@
 import { mapInSteps, type Steps } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import { bindRoutes, type BoundGateway } from './binding.ts';
 import type { Condition } from './conditions.ts';

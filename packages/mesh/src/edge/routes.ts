@@ -1,5 +1,5 @@
 import { mapInSteps, memoised, type Steps } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';

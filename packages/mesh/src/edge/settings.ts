@@ -1,5 +1,4 @@
-import { formatDuration } from '@lictor/protocol';
-import type { EdgeCertificateSource, EdgeTlsParameters, EdgeUpstream } from '@lictor/protocol/internal';
+import { type EdgeCertificateSource, type EdgeTlsParameters, type EdgeUpstream, formatDuration } from '@lictor/protocol/internal';
 import type { GatewayLimits } from '../config-entry/kinds/upstream-config.ts';
 
 /** Settings from the most specific place to the most general one: service, listener, gateway. */

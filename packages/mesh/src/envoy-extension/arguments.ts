@@ -1,4 +1,4 @@
-import { boolean, integer, object, oneOf, record, string, unknown } from '@lictor/protocol/schema';
+import { boolean, integer, object, oneOf, record, string, unknown } from '@lictor/protocol/internal';
 import {
   extensionGrpcService,
   extensionRetries,

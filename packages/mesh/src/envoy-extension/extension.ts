@@ -1,6 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { DecodeError, decode, type Infer } from '@lictor/protocol/schema';
+import { type ConfigEntry, decode, DecodeError, type Infer } from '@lictor/protocol/internal';
 import { envoyExtensions } from '../config-entry/kinds/common.ts';
 import { joinProblems, quote, rejected } from '../problems.ts';
 import { EXTENSION_ARGUMENTS } from './arguments.ts';

@@ -1,5 +1,5 @@
 import type { HostPort } from '@lictor/base';
-import { DecodeError, duration, type Infer, integer, list, object, oneOf, type Schema, string } from '@lictor/protocol/schema';
+import { DecodeError, duration, type Infer, integer, list, object, oneOf, type Schema, string } from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 
 const LOCAL_URI = /^(?:\w+:\/\/)?\[?(localhost|127\.0\.0\.1|::1|)\]?:(\d{1,5})$/;

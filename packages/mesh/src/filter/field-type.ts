@@ -1,4 +1,4 @@
-import { type Schema, type SchemaType, typeOf } from '@lictor/protocol/schema';
+import { type Schema, type SchemaType, typeOf } from '@lictor/protocol/internal';
 
 /**
  * Describes the fields of one type of object for filters, like the types that go-bexpr derives from Go structs: the valid selectors, their

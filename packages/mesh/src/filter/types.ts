@@ -7,8 +7,8 @@ import {
   node,
   nodeService,
   transparentProxyConfig,
+  typeOf,
 } from '@lictor/protocol/internal';
-import { typeOf } from '@lictor/protocol/schema';
 import { at, BOOL, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 
 const envoyExtension = fields({ Name: STRING, Required: BOOL, ConsulVersion: STRING, EnvoyVersion: STRING });

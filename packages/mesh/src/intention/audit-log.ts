@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@lictor/protocol';
+import type { Clock, Logger } from '@lictor/base';
 import type { Decision } from './decision.ts';
 
 const PERIOD_MS = 60_000;

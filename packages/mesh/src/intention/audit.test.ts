@@ -1,6 +1,5 @@
-import { decode, type Intention, type TrafficEdge } from '@lictor/protocol';
-import { intention } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { decode, type Intention, intention, type TrafficEdge } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { CanonicalRequest } from '../canonical-request/index.ts';

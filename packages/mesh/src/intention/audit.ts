@@ -1,5 +1,13 @@
-import { type ConfigEntry, decode, type Intention, type IntentionJwtRequirement, type IntentionPermission } from '@lictor/protocol';
-import { intentionJwtRequirement, intentionPermission, type ProxySnapshot } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  decode,
+  type Intention,
+  type IntentionJwtRequirement,
+  intentionJwtRequirement,
+  type IntentionPermission,
+  intentionPermission,
+  type ProxySnapshot,
+} from '@lictor/protocol/internal';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import type { Decision } from './decision.ts';
 import { intentionsOfEntry } from './entry.ts';

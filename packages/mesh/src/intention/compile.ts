@@ -1,9 +1,8 @@
-import { type Intention, WILDCARD } from '@lictor/protocol';
-import { foldName, isSameName } from '@lictor/protocol/internal';
+import { foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol/internal';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { tokenGuardsOf } from './audit.ts';
 import type { Decision, IntentionSource } from './decision.ts';
-import { type DefaultPolicy, decideForPair } from './evaluate.ts';
+import { decideForPair, type DefaultPolicy } from './evaluate.ts';
 
 /** The intentions of one destination, indexed by source: a decision for a connection takes two map lookups. */
 export interface CompiledIntentions {

@@ -1,4 +1,4 @@
-import type { Intention } from '@lictor/protocol';
+import type { Intention } from '@lictor/protocol/internal';
 
 export type Verdict = 'allow' | 'deny';
 

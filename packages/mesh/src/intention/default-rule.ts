@@ -1,5 +1,4 @@
-import { type AuditScope, decode, type Intention, type MatchedIntention, WILDCARD } from '@lictor/protocol';
-import { intention } from '@lictor/protocol/internal';
+import { type AuditScope, decode, type Intention, intention, type MatchedIntention, WILDCARD } from '@lictor/protocol/internal';
 import type { Verdict } from './decision.ts';
 
 // The audit mode of a destination travels in one answer with its intentions. With two answers, a proxy could learn of a new denial before the

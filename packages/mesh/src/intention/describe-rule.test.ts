@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { intention } from '@lictor/protocol/internal';
+import { decode, intention } from '@lictor/protocol/internal';
 import { expect, it } from 'vitest';
 import { describeIntention, ruleIdOf } from './decision.ts';
 import { describeRule } from './describe-rule.ts';

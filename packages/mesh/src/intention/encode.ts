@@ -1,5 +1,4 @@
-import { type Intention, schema } from '@lictor/protocol';
-import { intention } from '@lictor/protocol/internal';
+import { type Intention, intention, schema } from '@lictor/protocol/internal';
 
 /**
  * Converts an intention to Consul's JSON, with its order of fields and without empty ones. Only intentions created through the deprecated API

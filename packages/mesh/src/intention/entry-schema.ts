@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { intentionJwtRequirement, intentionPermission } from '@lictor/protocol/internal';
+import { intentionJwtRequirement, intentionPermission, schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, MAX_ITEMS, object, pointer, record, string, toggle } from '../fields.ts';
 
 /** One source of a `service-intentions` entry. */

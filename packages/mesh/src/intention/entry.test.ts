@@ -1,5 +1,4 @@
-import { type ConfigEntry, decode, type IntentionRequest, LictorError } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import { type ConfigEntry, decode, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parseConfigEntry } from '../config-entry/index.ts';
 import { encodeIntention } from './encode.ts';

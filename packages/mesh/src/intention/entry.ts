@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ConfigEntry, decode, type Intention, schema } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE, foldName } from '@lictor/protocol/internal';
+import { type ConfigEntry, decode, DEFAULT_NAMESPACE, foldName, type Intention, schema } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
 import { rejected } from '../problems.ts';
 import { type IntentionSourceFields, type ServiceIntentions, serviceIntentionsSchema } from './entry-schema.ts';

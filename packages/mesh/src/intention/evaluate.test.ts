@@ -1,7 +1,5 @@
-import type { Intention, IntentionPermission } from '@lictor/protocol';
-import { decode } from '@lictor/protocol';
-import { intentionPermission } from '@lictor/protocol/internal';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { decode, type Intention, type IntentionPermission, intentionPermission } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';

@@ -1,6 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { type AuditScope, decode, type Intention, WILDCARD } from '@lictor/protocol';
-import { foldName, intentionJwtRequirement } from '@lictor/protocol/internal';
+import { type AuditScope, decode, foldName, type Intention, intentionJwtRequirement, WILDCARD } from '@lictor/protocol/internal';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { asAudited, isAudited, type TokenGuard, tokenGuardsOf, waiveDenial } from './audit.ts';
 import { type Decision, describeIntention, type IntentionSource, ruleIdOf, type Verdict } from './decision.ts';

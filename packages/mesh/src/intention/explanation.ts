@@ -1,5 +1,5 @@
-import type { AuditScope } from '@lictor/protocol';
-import { type CanonicalRequest, canonicaliseRequest } from '../canonical-request/index.ts';
+import type { AuditScope } from '@lictor/protocol/internal';
+import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';
 import type { Decision, Verdict } from './decision.ts';
 
 /** The answer of GET /v1/connect/intentions/explain. */

@@ -1,4 +1,4 @@
-import type { IntentionHeaderMatch } from '@lictor/protocol';
+import type { IntentionHeaderMatch } from '@lictor/protocol/internal';
 import { compileRegex } from '../regex.ts';
 
 /**

@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { intentionPermission } from '@lictor/protocol/internal';
+import { decode, intentionPermission } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';
 import { permissionMatcher } from './permission.ts';

@@ -4,8 +4,8 @@ import {
   type IntentionHttpPermission,
   type IntentionJwtRequirement,
   type IntentionPermission,
-} from '@lictor/protocol';
-import { intentionPermission } from '@lictor/protocol/internal';
+  intentionPermission,
+} from '@lictor/protocol/internal';
 import { spellRulePath } from '../canonical-request/canonical-path.ts';
 import type { CanonicalRequest } from '../canonical-request/index.ts';
 import { compileRegex } from '../regex.ts';

@@ -1,5 +1,4 @@
-import { type Intention, WILDCARD } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { foldName, type Intention, WILDCARD } from '@lictor/protocol/internal';
 
 /** Consul's precedence: 9 for exact source and destination, 8 for any source, 6 for any destination, 5 for both. */
 export function intentionPrecedence(source: string, destination: string): number {

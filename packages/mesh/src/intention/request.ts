@@ -1,5 +1,4 @@
-import { decode, type IntentionRequest, WILDCARD } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import { decode, DEFAULT_NAMESPACE, type IntentionRequest, WILDCARD } from '@lictor/protocol/internal';
 import { byteLength, findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
 import { type IntentionSourceFields, intentionSourceSchema } from './entry-schema.ts';
 

@@ -1,12 +1,12 @@
 import {
+  foldName,
   type Intention,
   type IntentionSuggestion,
   type IntentionSuggestions,
   type TrafficEdge,
   type UnsettledPair,
   WILDCARD,
-} from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { compileIntentions } from './compile.ts';
 import type { Decision } from './decision.ts';
 import type { DefaultPolicy } from './evaluate.ts';

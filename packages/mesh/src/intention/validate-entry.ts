@@ -1,5 +1,4 @@
-import { WILDCARD } from '@lictor/protocol';
-import type { IntentionSourceFields, ServiceIntentions } from './entry-schema.ts';
+import { WILDCARD } from '@lictor/protocol/internal';
 import {
   byteLength,
   findMetaProblems,
@@ -10,6 +9,7 @@ import {
   quote,
   rejected,
 } from '../problems.ts';
+import type { IntentionSourceFields, ServiceIntentions } from './entry-schema.ts';
 import { intentionPrecedence } from './precedence.ts';
 import { validatePermission } from './validate-permission.ts';
 

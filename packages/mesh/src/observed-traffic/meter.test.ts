@@ -1,7 +1,6 @@
-import { type TrafficReport, trafficReport } from '@lictor/protocol/internal';
+import { FakeClock } from '@lictor/base/testing';
+import { decode, type TrafficReport, trafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { decode } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
 import type { Decision } from '../intention/index.ts';
 import { latencyBin, latencyQuantileMs } from './latency.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';

@@ -1,5 +1,4 @@
-import { BatchSender, type BatchSenderOptions, type BatchSource } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { BatchSender, type BatchSenderOptions, type BatchSource, type Clock } from '@lictor/base';
 import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
 import type { Decision, IntentionSource } from '../intention/index.ts';
 import { connectsServices, type EdgeEnds, edgeKey, isValidInstance, MAX_REPORT_EDGES, type ReportedInstance } from './report.ts';

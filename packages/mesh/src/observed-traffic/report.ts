@@ -1,5 +1,12 @@
-import { LictorError, type NodeService } from '@lictor/protocol';
-import type { EdgeReport, ProxySnapshot, TappedCall, TapReport, TrafficReport } from '@lictor/protocol/internal';
+import {
+  type EdgeReport,
+  LictorError,
+  type NodeService,
+  type ProxySnapshot,
+  type TappedCall,
+  type TapReport,
+  type TrafficReport,
+} from '@lictor/protocol/internal';
 import { type Authorizer, requireAccess } from '../acl/index.ts';
 import { LATENCY_BINS } from './latency.ts';
 

@@ -1,5 +1,4 @@
-import type { CallOutcome } from '@lictor/protocol';
-import type { EdgeReport } from '@lictor/protocol/internal';
+import type { CallOutcome, EdgeReport } from '@lictor/protocol/internal';
 import type { Decision } from '../intention/index.ts';
 import { LATENCY_BINS, latencyBin } from './latency.ts';
 import { type EdgeEnds, MAX_DENIAL_LENGTH } from './report.ts';

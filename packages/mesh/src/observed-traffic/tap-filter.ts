@@ -1,6 +1,5 @@
 import { hashText } from '@lictor/base';
-import { LictorError, type TapFilter } from '@lictor/protocol';
-import { foldName, isSameName, type TappedCall, type TapQuery } from '@lictor/protocol/internal';
+import { foldName, isSameName, LictorError, type TapFilter, type TappedCall, type TapQuery } from '@lictor/protocol/internal';
 import { isServiceName, MAX_TAP_METHOD_LENGTH, MAX_TAP_PATH_LENGTH } from './report.ts';
 
 const STATUS = /^[1-5](?:\d\d|xx)$/;

@@ -1,5 +1,4 @@
-import { type BatchDelivery, BatchSender, type BatchSenderOptions, type BatchSource, TokenBucket } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { type BatchDelivery, BatchSender, type BatchSenderOptions, type BatchSource, type Clock, TokenBucket } from '@lictor/base';
 import type { ProxyTapOrder, TappedCall, TapReport, TrafficReport } from '@lictor/protocol/internal';
 import { MAX_REPORT_TAPS, MAX_TAP_CALLS } from './report.ts';
 

@@ -1,12 +1,11 @@
-import type { TapFilter } from '@lictor/protocol';
-import type { ProxyTapOrder, TapReport, TrafficReport } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import type { ProxyTapOrder, TapFilter, TapReport, TrafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Decision } from '../intention/index.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';
 import { authorizeReport, validateTrafficReport } from './report.ts';
-import { type CallFacts, Tap } from './tap.ts';
 import { validateTapQuery } from './tap-filter.ts';
+import { type CallFacts, Tap } from './tap.ts';
 
 const ALLOWED: Decision = { verdict: 'allow', layer: 'default', source: { name: 'web' }, destination: 'api', reason: 'default' };
 const DENIED: Decision = { ...ALLOWED, verdict: 'deny', ruleId: 'api/web', reason: 'a rule' };

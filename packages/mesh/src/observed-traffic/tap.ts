@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { isSameName, type ProxyTapOrder, type TappedCall } from '@lictor/protocol/internal';
 import type { Decision } from '../intention/index.ts';
 import { connectsServices, MAX_TAP_METHOD_LENGTH, MAX_TAP_NAME_LENGTH, MAX_TAP_PATH_LENGTH } from './report.ts';

@@ -1,5 +1,4 @@
-import type { ExposePath } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { ExposePath, ProxySnapshot } from '@lictor/protocol/internal';
 import { OpaqueConfig, type Warn } from './opaque-config.ts';
 
 /** A path that a sidecar serves without TLS and intentions. Its ports are valid, and its protocol is in lower case. */

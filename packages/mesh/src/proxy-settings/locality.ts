@@ -1,5 +1,4 @@
-import type { ChainTarget } from '@lictor/protocol';
-import type { MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
+import type { ChainTarget, MeshEndpoint, MeshLocality } from '@lictor/protocol/internal';
 
 /**
  * Groups a target's endpoints by preference: the same zone, the same region, and the rest. Without locality routing they form one group.

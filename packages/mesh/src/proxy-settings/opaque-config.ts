@@ -1,5 +1,4 @@
-import { parseDuration } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { foldKey, parseDuration } from '@lictor/protocol/internal';
 
 /** Reports a part of the configuration that is ignored. */
 export type Warn = (problem: string) => void;

@@ -1,4 +1,4 @@
-import type { CheckDefinition } from '@lictor/protocol';
+import type { CheckDefinition } from '@lictor/protocol/internal';
 import { findBadName } from '../problems.ts';
 
 export type CheckType = 'grpc' | 'http' | 'ttl' | 'tcp' | 'udp' | 'alias' | 'docker' | 'script' | 'h2ping' | 'os_service' | 'session' | '';

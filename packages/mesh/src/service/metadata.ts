@@ -1,4 +1,4 @@
-import type { ServiceKind, Weights } from '@lictor/protocol';
+import type { ServiceKind, Weights } from '@lictor/protocol/internal';
 import { byteLength, META_KEY_MAX_BYTES, META_MAX_PAIRS, META_VALUE_MAX_BYTES } from '../problems.ts';
 
 const KEY_FORMAT = /^[a-zA-Z0-9_-]+$/;

@@ -1,5 +1,13 @@
-import { type CheckDefinition, type ConnectProxyConfig, decode, type NodeService, schema, type ServiceDefinition } from '@lictor/protocol';
-import { connectProxyConfig, nodeService } from '@lictor/protocol/internal';
+import {
+  type CheckDefinition,
+  type ConnectProxyConfig,
+  connectProxyConfig,
+  decode,
+  type NodeService,
+  nodeService,
+  schema,
+  type ServiceDefinition,
+} from '@lictor/protocol/internal';
 import { isEmptyCheck } from './check.ts';
 import { normaliseUpstream } from './upstream.ts';
 

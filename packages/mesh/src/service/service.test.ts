@@ -1,5 +1,11 @@
-import { checkDefinition, decode, LictorError, serviceDefinition, type ServiceDefinition } from '@lictor/protocol';
-import { connectProxyConfig } from '@lictor/protocol/internal';
+import {
+  checkDefinition,
+  connectProxyConfig,
+  decode,
+  LictorError,
+  serviceDefinition,
+  type ServiceDefinition,
+} from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { checkType } from './check.ts';
 import { validateNodeMeta } from './metadata.ts';

@@ -1,10 +1,17 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { joinHostPort } from '@lictor/base';
-import { checkDefinition, type CheckDefinition, decode, LictorError, type NodeService, type ServiceDefinition } from '@lictor/protocol';
+import {
+  checkDefinition,
+  type CheckDefinition,
+  decode,
+  LictorError,
+  type NodeService,
+  type ServiceDefinition,
+} from '@lictor/protocol/internal';
 import { joinProblems } from '../problems.ts';
 import { validateServiceMeta } from './metadata.ts';
-import { collectChecks, normaliseService, type NormalisedService } from './normalise.ts';
+import { collectChecks, type NormalisedService, normaliseService } from './normalise.ts';
 import { findAgentServiceProblems } from './validate.ts';
 
 export const SIDECAR_SUFFIX = '-sidecar-proxy';

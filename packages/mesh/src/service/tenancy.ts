@@ -1,5 +1,4 @@
-import { LictorError } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import { DEFAULT_NAMESPACE, LictorError } from '@lictor/protocol/internal';
 
 /**
  * Namespaces and partitions other than `default` belong to Consul Enterprise.

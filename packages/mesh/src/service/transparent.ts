@@ -1,5 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
-import type { ExternalDestination } from '@lictor/protocol/internal';
+import type { ConfigEntry, ExternalDestination } from '@lictor/protocol/internal';
 
 /** The default port on which a transparent proxy accepts its application's connections. */
 export const DEFAULT_OUTBOUND_PORT = 15_001;

@@ -1,6 +1,5 @@
 import { joinHostPort } from '@lictor/base';
-import { type Upstream, WILDCARD } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import { DEFAULT_NAMESPACE, type Upstream, WILDCARD } from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 
 export const DEFAULT_BIND_ADDRESS = '127.0.0.1';

@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { type CheckDefinition, LictorError, type NodeService, type ServiceDefinition } from '@lictor/protocol';
+import { type CheckDefinition, LictorError, type NodeService, type ServiceDefinition } from '@lictor/protocol/internal';
 import { findBadName, joinProblems, quote } from '../problems.ts';
 import { isValidCheckStatus, validateCheck } from './check.ts';
 import { validateServiceMeta, validateWeights } from './metadata.ts';

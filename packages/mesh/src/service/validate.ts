@@ -1,4 +1,11 @@
-import { type ExposePath, type NodeService, type ServiceDefinition, type ServiceKind, type ServicePort, WILDCARD } from '@lictor/protocol';
+import {
+  type ExposePath,
+  type NodeService,
+  type ServiceDefinition,
+  type ServiceKind,
+  type ServicePort,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { quote } from '../problems.ts';
 import { findUpstreamProblems } from './upstream.ts';
 

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import { Oid, write } from '../der/index.ts';
 
 const PRINTABLE = /^[A-Za-z0-9 '()+,\-./:=?]*$/;

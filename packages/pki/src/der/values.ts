@@ -1,5 +1,4 @@
-import type { DerElement } from './reader.ts';
-import { malformed } from './reader.ts';
+import { type DerElement, malformed } from './reader.ts';
 import { Tag } from './tags.ts';
 
 const MAX_OID_BYTES = 64;

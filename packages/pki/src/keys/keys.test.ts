@@ -1,8 +1,8 @@
 import { createHash, createPublicKey } from 'node:crypto';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { PkiError } from '../errors.ts';
-import { keyId, generatePrivateKey, keyInfo, parsePrivateKey, publicKeyOf } from './private-key.ts';
+import { generatePrivateKey, keyId, keyInfo, parsePrivateKey, publicKeyOf } from './private-key.ts';
 import { signWith, verifySignature } from './signature.ts';
 
 describe('private keys', () => {

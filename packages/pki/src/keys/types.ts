@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 export type KeyType = 'ec' | 'rsa';
 

@@ -1,4 +1,4 @@
-import { DecodeError, decode, formatDuration, schema } from '@lictor/protocol';
+import { decode, DecodeError, formatDuration, schema } from '@lictor/protocol/internal';
 import { PkiError } from '../errors.ts';
 import { DEFAULT_KEY_BITS, DEFAULT_KEY_TYPE, EC_KEY_BITS, type KeyType, RSA_KEY_BITS } from '../keys/index.ts';
 

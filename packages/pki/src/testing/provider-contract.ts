@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { systemClock } from '@lictor/protocol/system';
-import { FakeClock } from '@lictor/protocol/testing';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
 import { parseCertificate } from '../certificate/index.ts';
 import { createCsr, parseCsr } from '../csr/index.ts';
 import { PkiError } from '../errors.ts';
 import { generatePrivateKey } from '../keys/index.ts';
-import type { CaProvider, CaProviderState, RawCaConfig } from '../provider/index.ts';
 import { decodePem, splitPemBundle } from '../pem/index.ts';
+import type { CaProvider, CaProviderState, RawCaConfig } from '../provider/index.ts';
 import { formatSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/index.ts';
 import { TrustBundle, verifyPeer } from '../verify/index.ts';
 import { TEST_CLUSTER_ID } from './test-ca.ts';

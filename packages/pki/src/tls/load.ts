@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { loadCas } from './authorities.ts';
 import { TlsFileError } from './error.ts';
 import { chainWarnings, readPair } from './pair.ts';

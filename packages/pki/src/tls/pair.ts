@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 import { encodeCertificates, nameOf, readCertificates } from './certificates.ts';
 import { TlsFileError } from './error.ts';
 import { isKeyLabel } from './file-content.ts';

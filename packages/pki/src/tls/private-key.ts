@@ -1,5 +1,5 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { encodePem } from '../pem/index.ts';
 import { TlsFileError } from './error.ts';
 import { describeLack, isKeyLabel } from './file-content.ts';

@@ -1,7 +1,7 @@
 import type { SecureContext } from 'node:tls';
 import { lazyPromise } from '@lictor/base';
 import { SliceQueue, systemClock } from '@lictor/base/system';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { readMachineCas, readMachineCasNow } from './machine-cas.ts';
 import { buildSecureContext, secureContextOptions } from './secure-context.ts';
 import { identityOf, type ServerIdentity } from './server-identity.ts';

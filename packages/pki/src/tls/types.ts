@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /** The configured TLS files of a client or server. Empty strings mean that a file is not set. */
 export interface TlsFiles {

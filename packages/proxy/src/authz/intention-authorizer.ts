@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
+import { type CompiledIntentions, compileIntentions } from '@lictor/mesh/internal';
 import type { Admission, AuthenticatedPeer } from '@lictor/traffic/internal';
 import type { ControlPlane, IntentionSet } from '../control-plane/control-plane.ts';
 

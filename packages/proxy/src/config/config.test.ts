@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { connectProxyConfig } from '@lictor/protocol/internal';
+import { connectProxyConfig, decode } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { diffConfig } from './diff.ts';

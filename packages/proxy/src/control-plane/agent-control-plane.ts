@@ -1,8 +1,15 @@
 import { joinHostPort } from '@lictor/base';
-import { type CheckServiceNode, decode, type Intention, type Weights } from '@lictor/protocol';
-import { connectProxyConfig, type ProxySnapshot, type ProxySnapshotRequest, type StrictService } from '@lictor/protocol/internal';
-import { type Answer, type ApiCheckServiceNode, ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
-import { apiPath } from '@lictor/sdk/internal';
+import {
+  type CheckServiceNode,
+  connectProxyConfig,
+  decode,
+  type Intention,
+  type ProxySnapshot,
+  type ProxySnapshotRequest,
+  type StrictService,
+  type Weights,
+} from '@lictor/protocol/internal';
+import { type Answer, type ApiCheckServiceNode, ApiError, apiPath, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import type { ControlPlane, IntentionSet, ProxyRegistration, Read } from './control-plane.ts';
 
 /** Any server may answer, so that discovery goes on without a leader. */

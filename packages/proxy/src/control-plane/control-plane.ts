@@ -1,6 +1,16 @@
 import type { ReportDelivery } from '@lictor/mesh/internal';
-import type { AuditScope, CaRoots, CheckServiceNode, ConnectProxyConfig, Intention, IssuedCert } from '@lictor/protocol';
-import type { ProxySnapshot, ProxySnapshotRequest, StrictService, TrafficReport } from '@lictor/protocol/internal';
+import type {
+  AuditScope,
+  CaRoots,
+  CheckServiceNode,
+  ConnectProxyConfig,
+  Intention,
+  IssuedCert,
+  ProxySnapshot,
+  ProxySnapshotRequest,
+  StrictService,
+  TrafficReport,
+} from '@lictor/protocol/internal';
 
 /**
  * The result of a blocking read. When its `cursor` is passed back, the next read returns after a change, or after some minutes without one.

@@ -1,5 +1,5 @@
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { FakeMesh } from '../testing/fake-control-plane.ts';
 import { SelfRegistrar } from './self-registrar.ts';
 

@@ -1,5 +1,4 @@
-import { messageOf } from '@lictor/base';
-import { type Clock, type Logger, sleep } from '@lictor/protocol';
+import { type Clock, type Logger, messageOf, sleep } from '@lictor/base';
 import type { ControlPlane, SelfRegistration } from './control-plane.ts';
 
 /** Consul's intervals: the service is registered again every 30 s, and its 30 s TTL check is passed every 10 s. */

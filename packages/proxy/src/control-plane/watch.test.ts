@@ -1,5 +1,5 @@
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import type { Read } from './control-plane.ts';
 import { watch } from './watch.ts';
 

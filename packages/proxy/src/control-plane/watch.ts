@@ -1,5 +1,4 @@
-import { type Backoff, backoffMs, type Cursor, followQuery, messageOf } from '@lictor/base';
-import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
+import { type Backoff, backoffMs, type Clock, type Cursor, followQuery, type Logger, messageOf, type Random, sleep } from '@lictor/base';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
 import type { Read, Reading } from './control-plane.ts';
 

@@ -1,5 +1,5 @@
+import type { Logger } from '@lictor/base';
 import { type ExposedPath, exposedPathsOf, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
-import type { Logger } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { dialApplication, formatAddress } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';

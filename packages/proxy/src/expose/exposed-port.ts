@@ -1,13 +1,22 @@
 import { BlockList, isIP, type Socket } from 'node:net';
+import type { Clock } from '@lictor/base';
 import { type ExposedPath, usesHttp2 } from '@lictor/mesh/internal';
-import type { Clock } from '@lictor/protocol';
-import { type HttpHandler, type HttpLayer, replyLocally, type ServedConnection, serveHttp, stack } from '@lictor/traffic';
-import { type HeaderLimit, stripInternalHeaders, timeoutLayer } from '@lictor/traffic/internal';
-import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
+import {
+  type HeaderLimit,
+  type HttpHandler,
+  type HttpLayer,
+  replyLocally,
+  type ServedConnection,
+  serveHttp,
+  stack,
+  stripInternalHeaders,
+  timeoutLayer,
+} from '@lictor/traffic/internal';
 import { Application } from '../inbound/application.ts';
 import type { ApplicationTarget } from '../inbound/context.ts';
 import { callerOf } from '../inbound/serve.ts';
+import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 
 export interface ExposedPortDeps {
   readonly clock: Clock;

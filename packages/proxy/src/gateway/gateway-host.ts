@@ -1,5 +1,4 @@
-import { messageOf } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { type Logger, messageOf } from '@lictor/base';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import type { ProxyOptions } from '../options.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';

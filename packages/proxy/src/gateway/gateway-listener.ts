@@ -1,13 +1,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort, messageOf } from '@lictor/base';
-import type { Clock, Logger } from '@lictor/protocol';
+import { type Clock, joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { boundPort } from '@lictor/traffic/internal';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
 import { allClosed } from '../sockets/all-closed.ts';
-import type { Shed } from '../sockets/shed.ts';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
+import type { Shed } from '../sockets/shed.ts';
 import type { Drainable, ListenerPlan } from './gateway.ts';
 
 export interface GatewayListenerDeps {

@@ -1,12 +1,11 @@
-import { joinHostPort } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { joinHostPort, type Logger } from '@lictor/base';
 import { maxInboundConnections } from '../config/from-registration.ts';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import type { Shed } from '../sockets/shed.ts';
-import type { ListenerPlan } from './gateway.ts';
 import { GatewayListener, type GatewayListenerDeps } from './gateway-listener.ts';
+import type { ListenerPlan } from './gateway.ts';
 
 /** A set of listeners that snapshots add and remove: the listeners of a gateway, or the exposed paths of a sidecar. */
 export class ListenerSet {

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FakeClock } from '@lictor/protocol/testing';
-import { systemClock } from '@lictor/protocol/system';
-import type { IssuedCert } from '@lictor/protocol';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
+import type { IssuedCert } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 import { TestClient } from '../testing/client.ts';
 import { Harness, type RunningProxy } from '../testing/harness.ts';

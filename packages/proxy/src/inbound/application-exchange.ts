@@ -1,13 +1,15 @@
 import {
   type BodySink,
+  DISCARD,
+  failureReply,
   type HeaderList,
   type HttpFailure,
   type HttpHandler,
   type HttpRequest,
+  isSafeToRetry,
   replyLocally,
   type ResponseSink,
-} from '@lictor/traffic';
-import { DISCARD, failureReply, isSafeToRetry } from '@lictor/traffic/internal';
+} from '@lictor/traffic/internal';
 
 /** Allows more than one retry, because an application that has closed one idle connection has often closed several. */
 const MAX_ATTEMPTS = 3;

@@ -1,5 +1,4 @@
-import type { HttpHandler } from '@lictor/traffic';
-import { createHttp1Pool, createHttp2Pool, type Dial, type HttpPool } from '@lictor/traffic/internal';
+import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic/internal';
 import { ApplicationExchange } from './application-exchange.ts';
 import type { InboundContext } from './context.ts';
 

@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
+import type { Clock, Logger, Random } from '@lictor/base';
 import type { AuditLog, TrafficMeter } from '@lictor/mesh/internal';
-import type { Clock, Logger, Random } from '@lictor/protocol';
-import type { HttpHandler } from '@lictor/traffic';
 import type {
   Admission,
   AuthenticatedPeer,
   CancelDial,
   ClusterName,
   DialDone,
+  HttpHandler,
   InboundRules,
   StreamRegistry,
 } from '@lictor/traffic/internal';

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { closed, until, volume } from '@lictor/test-kit';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { TestClient } from '../testing/client.ts';
 import { Harness, publicListener, type RunningProxy } from '../testing/harness.ts';
 import { logged } from '../testing/logs.ts';

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { connect as connectHttp2, type IncomingHttpHeaders, performServerHandshake } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';

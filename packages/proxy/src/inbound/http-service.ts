@@ -1,9 +1,20 @@
 import type { Duplex } from 'node:stream';
+import type { Clock, Logger, Random, Timer } from '@lictor/base';
 import { isHttpLike } from '@lictor/mesh/internal';
-import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
 import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
-import { type HttpHandler, type HttpLayer, type ServedConnection, serveHttp, stack } from '@lictor/traffic';
-import { type Caller, failureReply, GuardedExchange, type InboundRules, InboundSettings, timeoutLayer } from '@lictor/traffic/internal';
+import {
+  type Caller,
+  failureReply,
+  GuardedExchange,
+  type HttpHandler,
+  type HttpLayer,
+  type InboundRules,
+  InboundSettings,
+  type ServedConnection,
+  serveHttp,
+  stack,
+  timeoutLayer,
+} from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { countersOf } from '../observe/listener-stats.ts';
 import type { Shed } from '../sockets/shed.ts';

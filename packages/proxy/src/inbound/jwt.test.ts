@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { parseConfigEntry } from '@lictor/mesh';
+import { parseConfigEntry } from '@lictor/mesh/internal';
 import { json, type Responder, startServer, type TestServer } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Callee, type CallOptions, fromWeb } from '../testing/callee.ts';

@@ -1,8 +1,7 @@
-import { parseConfigEntry } from '@lictor/mesh';
-import type { ConfigEntry } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import type { HttpRequest } from '@lictor/traffic';
-import { authenticate, DISCARD, InboundRules, RequestNotes } from '@lictor/traffic/internal';
+import { systemRandom } from '@lictor/base/system';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import type { ConfigEntry } from '@lictor/protocol/internal';
+import { authenticate, DISCARD, type HttpRequest, InboundRules, RequestNotes } from '@lictor/traffic/internal';
 import { assert, describe, expect, it } from 'vitest';
 import { Callee, denyWeb, fromWeb, probe } from '../testing/callee.ts';
 

@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
-import type { Decision } from '@lictor/mesh';
-import type { EdgeTally } from '@lictor/mesh/internal';
+import type { Decision, EdgeTally } from '@lictor/mesh/internal';
 import {
   type AuthenticatedPeer,
   type ByteEnd,

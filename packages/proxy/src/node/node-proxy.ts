@@ -1,14 +1,13 @@
-import { messageOf } from '@lictor/base';
+import { messageOf, sleep } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { representedBy } from '@lictor/mesh/internal';
-import { sleep } from '@lictor/protocol';
 import { AdminEndpoint, type AdminView, prometheusText } from '../observe/admin-endpoint.ts';
 import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
 import { type ProxyStatus, proxyStatus } from '../observe/status.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import type { ThreadedProxyDeps } from '../proxy.ts';
-import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { containedSockets } from '../runtime/faults.ts';
+import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { type ListedProxy, reasonToLeave, type Registrations } from './registrations.ts';
 import { SupervisedProxy } from './supervised-proxy.ts';
 

@@ -1,7 +1,6 @@
 import { oneAtATime } from '@lictor/base';
 import { representedBy } from '@lictor/mesh/internal';
-import { decode, type NodeService, type Secret } from '@lictor/protocol';
-import { connectProxyConfig, isSameName } from '@lictor/protocol/internal';
+import { connectProxyConfig, decode, isSameName, type NodeService, type Secret } from '@lictor/protocol/internal';
 import { ApiError } from '@lictor/sdk';
 import type { SharedConnections } from '@lictor/sdk/internal';
 import { createAgentControlPlane } from '../control-plane/agent-control-plane.ts';

@@ -1,5 +1,4 @@
-import { type Backoff, backoffMs, messageOf } from '@lictor/base';
-import type { Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, messageOf, type Timer } from '@lictor/base';
 import { ReadPacer } from '@lictor/traffic/internal';
 import type { ProxySummary } from '../observe/node-metrics.ts';
 import { type ObservedService, proxyState } from '../observe/status.ts';

@@ -1,7 +1,6 @@
-import { joinHostPort } from '@lictor/base';
+import { type Clock, joinHostPort } from '@lictor/base';
 import { escapeControls } from '@lictor/base/telemetry';
-import type { Decision } from '@lictor/mesh';
-import type { Clock } from '@lictor/protocol';
+import type { Decision } from '@lictor/mesh/internal';
 import type { ObservedExchange } from './observed-exchange.ts';
 
 /** The access log's record of one TCP stream or HTTP request, which is written when the stream or request has ended. */

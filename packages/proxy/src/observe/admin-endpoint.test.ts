@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Harness } from '../testing/harness.ts';
 import { logged } from '../testing/logs.ts';

@@ -1,10 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, Server as NetServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { doneWithin, joinHostPort, messageOf, splitHostPort } from '@lictor/base';
+import { type Clock, doneWithin, joinHostPort, type Logger, messageOf, splitHostPort } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type Metric, prometheusHeader, prometheusSample } from '@lictor/base/telemetry';
-import type { Clock, Logger } from '@lictor/protocol';
 import { parsePort } from '../config/upstream-flag.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { type ObservedService, proxyState, proxyStatus } from './status.ts';

@@ -1,6 +1,6 @@
-import { messageOf } from '@lictor/base';
+import { type Clock, type Logger, messageOf } from '@lictor/base';
 import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh/internal';
-import type { Clock, ConfigEntry, ConnectProxyConfig, Logger } from '@lictor/protocol';
+import type { ConfigEntry, ConnectProxyConfig } from '@lictor/protocol/internal';
 import type { VariableContext } from '@lictor/traffic/internal';
 import { type AccessFormat, compileJsonFormat, compileTextFormat } from './access-format.ts';
 import type { AccessRecord } from './access-log.ts';

@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
 import type { ClusterName } from '@lictor/traffic/internal';
 
 // These are the labels that `consul connect envoy` has Envoy add to its series, or extract from their names.

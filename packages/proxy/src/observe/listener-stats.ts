@@ -1,4 +1,4 @@
-import type { MetricLabels, Metrics } from '@lictor/protocol';
+import type { MetricLabels, Metrics } from '@lictor/base';
 import type { RelayCounters } from '@lictor/traffic/internal';
 
 /** Totals since the listener started. `rxBytes` came from the client that connected, `txBytes` went to it. */

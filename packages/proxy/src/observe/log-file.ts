@@ -1,5 +1,5 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
-import type { Clock, Logger } from '@lictor/protocol';
+import type { Clock, Logger } from '@lictor/base';
 
 export const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 export const REOPEN_DELAY_MS = 10_000;

@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type AccessRecord, jsonAccessLog } from './access-log.ts';

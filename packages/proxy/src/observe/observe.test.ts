@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type MetricLabels, type Metrics, Secret } from '@lictor/protocol';
-import { FakeClock, freePorts } from '@lictor/protocol/testing';
+import type { MetricLabels, Metrics } from '@lictor/base';
+import { FakeClock, freePorts } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { TestClient } from '../testing/client.ts';
 import { Harness, upstreamTo } from '../testing/harness.ts';
-import type { AccessRecord } from './access-log.ts';
-import { jsonAccessLog } from './access-log.ts';
+import { type AccessRecord, jsonAccessLog } from './access-log.ts';
 import { ListenerStats } from './listener-stats.ts';
 import { createTextLogger } from './text-logger.ts';
 

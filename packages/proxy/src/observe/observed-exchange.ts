@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import {
   type BodySink,
   getHeader,
@@ -7,7 +7,7 @@ import {
   type HttpHandler,
   type HttpRequest,
   type ResponseSink,
-} from '@lictor/traffic';
+} from '@lictor/traffic/internal';
 import { LOCAL_CLUSTER } from './envoy-labels.ts';
 import type { SpanContext } from './trace-context.ts';
 

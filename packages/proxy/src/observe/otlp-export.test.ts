@@ -1,5 +1,5 @@
+import { seededRandom } from '@lictor/base';
 import { EXPORT_TIMEOUT_MS } from '@lictor/base/telemetry';
-import { seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it } from 'vitest';
 import { logged } from '../testing/logs.ts';
 import { answer, TestCollector, TestTelemetry } from '../testing/telemetry.ts';

@@ -1,7 +1,7 @@
+import type { Clock, Logger, Random, Timer } from '@lictor/base';
 import { encodeMetrics, encodeTraces, type Metric, OtlpClient, type Producer } from '@lictor/base/telemetry';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import type { Clock, Logger, Random, Timer } from '@lictor/protocol';
-import type { HeaderList } from '@lictor/traffic';
+import type { HeaderList } from '@lictor/traffic/internal';
 import type { OtlpSettings } from './otlp-settings.ts';
 import { SpanExporter } from './span-exporter.ts';
 import { type SpanContext, startSpan } from './trace-context.ts';

@@ -1,5 +1,4 @@
-import { TokenBucket } from '@lictor/base';
-import type { Clock, LogFields, Logger } from '@lictor/protocol';
+import { type Clock, type LogFields, type Logger, TokenBucket } from '@lictor/base';
 
 /**
  * Limits error lines that any host on the network can cause: a burst, then five a second. The next line tells how many were

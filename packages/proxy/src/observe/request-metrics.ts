@@ -1,5 +1,5 @@
+import type { MetricLabels } from '@lictor/base';
 import type { Metric, Sample } from '@lictor/base/telemetry';
-import type { MetricLabels } from '@lictor/protocol';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 import { ListenerRequests, Tallies, type Tally } from './request-stats.ts';

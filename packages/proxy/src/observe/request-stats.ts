@@ -1,5 +1,5 @@
+import type { MetricLabels } from '@lictor/base';
 import { Histogram } from '@lictor/base/telemetry';
-import type { MetricLabels } from '@lictor/protocol';
 import { qualifiedNameOf } from '@lictor/traffic/internal';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
 

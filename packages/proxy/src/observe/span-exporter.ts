@@ -1,5 +1,5 @@
+import type { Clock, Timer } from '@lictor/base';
 import { encodeAttributes, encodeTime } from '@lictor/base/telemetry';
-import type { Clock, Timer } from '@lictor/protocol';
 import { qualifiedNameOf } from '@lictor/traffic/internal';
 import type { ObservedExchange } from './observed-exchange.ts';
 

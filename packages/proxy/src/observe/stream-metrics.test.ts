@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { GatewayService } from '@lictor/protocol';
-import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import type { GatewayService, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ServiceProxy } from '../service-proxy.ts';

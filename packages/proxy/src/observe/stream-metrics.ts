@@ -1,5 +1,5 @@
+import type { MetricLabels } from '@lictor/base';
 import type { Metric } from '@lictor/base/telemetry';
-import type { MetricLabels } from '@lictor/protocol';
 import type { ClusterName, RelayCounters } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import { MAX_TALLIES, OTHER } from './request-stats.ts';

@@ -1,5 +1,4 @@
-import { type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
-import { DISCARD } from '@lictor/traffic/internal';
+import { DISCARD, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic/internal';
 import { describe, expect, it } from 'vitest';
 import { answer, callerOf, TestTelemetry } from '../testing/telemetry.ts';
 import { MAX_PLAINTEXT_CALLERS } from './plaintext-callers.ts';

@@ -1,9 +1,8 @@
-import { doneWithin } from '@lictor/base';
+import { doneWithin, type Random } from '@lictor/base';
 import { type Metric, singleMetric } from '@lictor/base/telemetry';
 import { AuditLog, isHttpLike } from '@lictor/mesh/internal';
-import type { Random } from '@lictor/protocol';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import type { HttpLayer } from '@lictor/traffic';
+import type { HttpLayer } from '@lictor/traffic/internal';
 import { type AccessLog, recordOfExchange } from './access-log.ts';
 import { CentralAccessLog, type CentralAccessLogDeps } from './central-access-log.ts';
 import { connectionMetrics, type MeasuredService } from './connection-metrics.ts';

@@ -1,5 +1,5 @@
+import { type Clock, LOG_LEVELS, type LogFields, type Logger, type LogLevel } from '@lictor/base';
 import { formatLogJson, formatLogText } from '@lictor/base/telemetry';
-import { type Clock, LOG_LEVELS, type LogFields, type Logger, type LogLevel } from '@lictor/protocol';
 
 export interface TextLoggerOptions {
   /** The logger's name, which each line shows, such as `proxy`. */

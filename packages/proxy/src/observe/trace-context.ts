@@ -1,5 +1,5 @@
-import type { Random } from '@lictor/protocol';
-import { getHeader, type HeaderList, removeHeader, setHeader } from '@lictor/traffic';
+import type { Random } from '@lictor/base';
+import { getHeader, type HeaderList, removeHeader, setHeader } from '@lictor/traffic/internal';
 
 /** The ids of a span, in hexadecimal. */
 export interface SpanContext {

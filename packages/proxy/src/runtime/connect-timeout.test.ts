@@ -1,5 +1,5 @@
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { compileChain, parseConfigEntry } from '@lictor/mesh/internal';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { Callee } from '../testing/callee.ts';

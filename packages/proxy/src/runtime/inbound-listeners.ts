@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { dialApplication, formatAddress, type MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { connectProxyConfig } from '@lictor/protocol/internal';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { decode } from '@lictor/protocol';
-import { freePort, freePorts } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { freePorts } from '@lictor/base/testing';
+import { connectProxyConfig, decode } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ProxyRegistration } from '../control-plane/control-plane.ts';
 import { TestClient } from '../testing/client.ts';
 import { Harness, publicListener, upstreamTo } from '../testing/harness.ts';

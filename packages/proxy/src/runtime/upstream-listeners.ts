@@ -1,9 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh/internal';
-import type { CheckServiceNode } from '@lictor/protocol';
-import { type MeshEndpoint, type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
-import type { HttpHandler } from '@lictor/traffic';
-import { type ChainUpstream, formatAddress, upstreamOf } from '@lictor/traffic/internal';
+import { type CheckServiceNode, type MeshEndpoint, type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type ChainUpstream, formatAddress, type HttpHandler, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
 import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';

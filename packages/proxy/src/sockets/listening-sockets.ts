@@ -1,5 +1,5 @@
 import type { Server, Socket } from 'node:net';
-import type { Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
 import { listen, type ListenAddress } from '@lictor/traffic/internal';
 
 export interface ListenerAddress extends ListenAddress {

@@ -2,7 +2,7 @@ import { lstatSync, rmSync } from 'node:fs';
 import { link, rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { dirname, join } from 'node:path';
-import type { Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
 import { isAbandonedSocket, listen, type ListenAddress } from '@lictor/traffic/internal';
 
 // Node removes the file at which a Unix socket was bound when it closes the server, even while another process listens on that socket.

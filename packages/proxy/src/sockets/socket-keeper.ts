@@ -1,6 +1,5 @@
 import type { Server } from 'node:net';
-import { joinHostPort } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { joinHostPort, type Logger } from '@lictor/base';
 import { listen, type ListenAddress, listenOnHandle } from '@lictor/traffic/internal';
 import type { ListeningSockets } from './listening-sockets.ts';
 import { listenAtLink, removerOf } from './socket-file.ts';

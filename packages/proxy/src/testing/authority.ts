@@ -1,4 +1,4 @@
-import { formatSpiffeId } from '@lictor/pki';
+import { formatSpiffeId } from '@lictor/pki/internal';
 import {
   authorityKeyIdExtension,
   basicConstraintsExtension,
@@ -12,7 +12,7 @@ import {
   type TestCa,
   type TestLeaf,
 } from '@lictor/pki/testing';
-import type { CaRoot, IssuedCert } from '@lictor/protocol';
+import type { CaRoot, IssuedCert } from '@lictor/protocol/internal';
 
 export interface LeafSpec {
   readonly service: string;

@@ -10,11 +10,11 @@ import {
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
-import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh';
-import { type Intention, silentMetrics } from '@lictor/protocol';
-import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
-import { systemRandom } from '@lictor/protocol/system';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh/internal';
+import type { InboundSnapshot, Intention, ProxySnapshot } from '@lictor/protocol/internal';
 import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
 import type { ProxyOptions } from '../options.ts';

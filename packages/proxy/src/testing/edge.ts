@@ -1,10 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { edgeUpstreamId } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import { connectProxyConfig, type EdgeListener, type ProxySnapshot } from '@lictor/protocol/internal';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh/internal';
+import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol/internal';
 import { onTestFinished } from 'vitest';
 import { ServiceProxy } from '../service-proxy.ts';
 import { Callee } from './callee.ts';

@@ -1,4 +1,4 @@
-import type { CaRoots, CheckServiceNode, Intention, IssuedCert } from '@lictor/protocol';
+import type { CaRoots, CheckServiceNode, Intention, IssuedCert } from '@lictor/protocol/internal';
 import type {
   AuthorizeReply,
   ControlPlane,

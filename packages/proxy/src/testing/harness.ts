@@ -1,12 +1,12 @@
-import { createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
-import { type CheckServiceNode, decode, silentMetrics } from '@lictor/protocol';
-import { connectProxyConfig } from '@lictor/protocol/internal';
-import { freePort, MemoryLogger } from '@lictor/protocol/testing';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { createServer, type Server, type Socket } from 'node:net';
+import { silentMetrics } from '@lictor/base';
+import { freePort, systemClock, systemRandom } from '@lictor/base/system';
+import { MemoryLogger } from '@lictor/base/testing';
+import { type CheckServiceNode, connectProxyConfig, decode } from '@lictor/protocol/internal';
 import { DEFAULTS, type ProxyConfig } from '../config/types.ts';
-import { createProxy, type Proxy } from '../proxy.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
+import { createProxy, type Proxy } from '../proxy.ts';
 import { type Authority, createAuthority } from './authority.ts';
 import { FakeMesh } from './fake-control-plane.ts';
 

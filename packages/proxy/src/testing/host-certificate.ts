@@ -1,5 +1,4 @@
-import { generatePrivateKey, parseCertificate } from '@lictor/pki';
-import { buildAgentCa, buildHostCertificate } from '@lictor/pki/internal';
+import { buildAgentCa, buildHostCertificate, generatePrivateKey, parseCertificate } from '@lictor/pki/internal';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,4 +1,4 @@
-import type { LogLine, MemoryLogger } from '@lictor/protocol/testing';
+import type { LogLine, MemoryLogger } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 
 /** Waits for the first line with this message whose fields contain `part`. */

@@ -1,7 +1,7 @@
-import { closed } from '@lictor/test-kit';
 import { once } from 'node:events';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import type { IssuedCert } from '@lictor/protocol';
+import type { IssuedCert } from '@lictor/protocol/internal';
+import { closed } from '@lictor/test-kit';
 
 export interface RawOptions extends ConnectionOptions {
   readonly allowHalfOpen?: boolean;

@@ -2,16 +2,24 @@ import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { ConfigEntry } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
-import type { BodySink, HttpHandler, HttpRequest } from '@lictor/traffic';
-import { type AuthenticatedPeer, type Caller, DISCARD, RequestNotes } from '@lictor/traffic/internal';
+import { seededRandom } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import type { ConfigEntry } from '@lictor/protocol/internal';
+import {
+  type AuthenticatedPeer,
+  type BodySink,
+  type Caller,
+  DISCARD,
+  type HttpHandler,
+  type HttpRequest,
+  RequestNotes,
+} from '@lictor/traffic/internal';
 import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
+import { prometheusText } from '../observe/admin-endpoint.ts';
 import type { Direction } from '../observe/observed-exchange.ts';
 import type { Environment } from '../observe/otlp-settings.ts';
-import { prometheusText } from '../observe/admin-endpoint.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 
 /** The telemetry of the service `web` with the upstream `api`, together with the logs and records that it writes. */

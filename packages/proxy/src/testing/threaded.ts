@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { silentMetrics } from '@lictor/protocol';
+import { silentMetrics } from '@lictor/base';
+import { freePort, systemClock, systemRandom } from '@lictor/base/system';
+import { MemoryLogger } from '@lictor/base/testing';
+import { compileChain, parseConfigEntry } from '@lictor/mesh/internal';
 import type { ProxySnapshot, TrafficReport, UpstreamSnapshot } from '@lictor/protocol/internal';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { freePort, MemoryLogger } from '@lictor/protocol/testing';
 import { ApiError } from '@lictor/sdk';
 import { until } from '@lictor/test-kit';
 import { onTestFinished } from 'vitest';

@@ -1,6 +1,6 @@
+import type { LogFields, LogLevel } from '@lictor/base';
 import type { DetachedSocket } from '@lictor/base/system';
-import type { Decision } from '@lictor/mesh';
-import type { LogFields, LogLevel } from '@lictor/protocol';
+import type { Decision } from '@lictor/mesh/internal';
 import type { ProxySnapshotChange, TrafficReport } from '@lictor/protocol/internal';
 import type { TableMemory } from '@lictor/traffic/internal';
 import type { ProxyConfig } from '../config/types.ts';

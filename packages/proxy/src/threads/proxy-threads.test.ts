@@ -1,9 +1,7 @@
 import type { Socket } from 'node:net';
-import { canMoveSockets, THREAD_CALM_MS, THREAD_SAMPLE_MS } from '@lictor/base/system';
-import { FakeThreads } from '@lictor/base/testing';
-import { silentLogger } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger } from '@lictor/base';
+import { canMoveSockets, systemClock, systemRandom, THREAD_CALM_MS, THREAD_SAMPLE_MS } from '@lictor/base/system';
+import { FakeClock, FakeThreads } from '@lictor/base/testing';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runContained } from '../runtime/faults.ts';

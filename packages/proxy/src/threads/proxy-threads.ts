@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
+import type { Clock, Logger } from '@lictor/base';
 import { ThreadPool, type Threads } from '@lictor/base/system';
-import type { Clock, Logger } from '@lictor/protocol';
 import { CounterTable } from '@lictor/traffic/internal';
 import type { ProxyOptions } from '../options.ts';
 import { createShedder } from '../sockets/shed.ts';

@@ -1,6 +1,5 @@
-import type { Decision } from '@lictor/mesh';
-import { AuditLog } from '@lictor/mesh/internal';
-import { type Clock, type LogFields, type Logger, type LogLevel, silentLogger, silentMetrics } from '@lictor/protocol';
+import { type Clock, type LogFields, type Logger, type LogLevel, silentLogger, silentMetrics } from '@lictor/base';
+import { AuditLog, type Decision } from '@lictor/mesh/internal';
 import { CLOSED_CONNECTIONS } from '@lictor/traffic/internal';
 import type { ControlPlane } from '../control-plane/control-plane.ts';
 import type { HostedProxyDeps } from '../options.ts';

@@ -1,14 +1,13 @@
 import type { Server, Socket } from 'node:net';
-import { toError } from '@lictor/base';
+import { type Clock, type Random, toError } from '@lictor/base';
 import { attachSocket, detachSocket, SliceQueue } from '@lictor/base/system';
-import type { Clock, Random } from '@lictor/protocol';
 import { applyChange } from '@lictor/protocol/internal';
 import { type Counters, ReadPacer } from '@lictor/traffic/internal';
-import type { Shedder } from '../sockets/shed.ts';
 import { containedSockets, runContained } from '../runtime/faults.ts';
 import { ServiceProxy } from '../service-proxy.ts';
 import { allClosed } from '../sockets/all-closed.ts';
-import { type ListeningSockets, listenerKey } from '../sockets/listening-sockets.ts';
+import { listenerKey, type ListeningSockets } from '../sockets/listening-sockets.ts';
+import type { Shedder } from '../sockets/shed.ts';
 import type { ReplicaEvent, ReplicaOrder, ReplicaSettings } from './messages.ts';
 import { outputsOf, type ReplicaChannel } from './replica-deps.ts';
 import type { ReportQueue } from './report-queue.ts';

@@ -1,18 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Server, Socket } from 'node:net';
-import { doneWithin } from '@lictor/base';
+import { type Clock, doneWithin } from '@lictor/base';
 import { isMovable } from '@lictor/base/system';
 import type { Metric } from '@lictor/base/telemetry';
-import type { Clock } from '@lictor/protocol';
 import { changeBetween, type ProxySnapshot } from '@lictor/protocol/internal';
 import type { Counters } from '@lictor/traffic/internal';
 import type { ProxyConfig } from '../config/types.ts';
 import { FLUSH_TIMEOUT_MS, type WorkerThreads } from '../observe/telemetry.ts';
 import type { HostedProxyDeps, ProxyOptions } from '../options.ts';
-import type { Shed, Shedder } from '../sockets/shed.ts';
 import { currentOwner, runContained } from '../runtime/faults.ts';
 import type { ServiceProxy } from '../service-proxy.ts';
-import { type ListenerAddress, type ListeningSockets, listenerKey, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import { type ListenerAddress, listenerKey, type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import type { Shed, Shedder } from '../sockets/shed.ts';
 import { addMetrics, keepCounts, type ThreadMetrics } from './thread-metrics.ts';
 import type { RemoteReplica, ReplicaOwner, WorkerLink } from './worker-link.ts';
 

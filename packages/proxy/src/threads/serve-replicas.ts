@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { Clock, Random } from '@lictor/protocol';
+import type { Clock, Random } from '@lictor/base';
 import { CounterTable } from '@lictor/traffic/internal';
 import { createShedder } from '../sockets/shed.ts';
 import type { Order } from './messages.ts';

@@ -1,6 +1,5 @@
-import type { Steps } from '@lictor/base';
+import type { MetricLabels, Steps } from '@lictor/base';
 import { Histogram, type Metric, type Sample } from '@lictor/base/telemetry';
-import type { MetricLabels } from '@lictor/protocol';
 
 /** The one metric that is no sum over threads. */
 const LEAF_EXPIRY = 'lictor_proxy_leaf_expiry_seconds';

@@ -1,12 +1,11 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { silentLogger } from '@lictor/base';
 import { canMoveSockets, systemThreads, type Thread } from '@lictor/base/system';
-import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh';
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { intentionsOfEntry, parseConfigEntry, Tap, TrafficMeter } from '@lictor/mesh/internal';
 import { closed } from '@lictor/test-kit';
-import { Tap, TrafficMeter } from '@lictor/mesh/internal';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { proxyStatus } from '../observe/status.ts';
 import { probe } from '../testing/callee.ts';

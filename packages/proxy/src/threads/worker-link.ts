@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
+import { type Clock, type Logger, sleep } from '@lictor/base';
 import { attachSocket, detachSocket, type ThreadWork } from '@lictor/base/system';
-import { type Clock, type Logger, sleep } from '@lictor/protocol';
 import type { CounterTable, TableMemory } from '@lictor/traffic/internal';
 import type { Order, ReplicaEvent, ReplicaOrder, ReplicaOutput, ReplicaSettings, Report } from './messages.ts';
 import type { ThreadMetrics } from './thread-metrics.ts';

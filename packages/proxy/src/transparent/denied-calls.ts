@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
-import { evaluateIntention } from '@lictor/mesh';
-import { findDeniedServices } from '@lictor/mesh/internal';
+import { evaluateIntention, findDeniedServices } from '@lictor/mesh/internal';
 import type { DeniedSnapshot, StrictService } from '@lictor/protocol/internal';
-import { type LocalReply, replyLocally } from '@lictor/traffic';
+import { type LocalReply, replyLocally } from '@lictor/traffic/internal';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { upstreamStatsOf } from '../runtime/upstream-contexts.ts';

@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import { DEFAULT_CONNECT_TIMEOUT_MS, type InterceptedDestination, isHttpLike } from '@lictor/mesh/internal';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
-import type { HttpHandler } from '@lictor/traffic';
-import { type ChainUpstream, DirectTarget, OWN_COUNTERS, type Upstreams } from '@lictor/traffic/internal';
+import { type ChainUpstream, DirectTarget, type HttpHandler, OWN_COUNTERS, type Upstreams } from '@lictor/traffic/internal';
 import { upstreamConnectTimeoutMs } from '../config/from-registration.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { upstreamContextOf } from '../runtime/upstream-contexts.ts';

@@ -1,6 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort, messageOf } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { DEFAULTS } from '../config/types.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';

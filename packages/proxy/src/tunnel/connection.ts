@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { Refusal } from '@lictor/traffic/internal';
 import {
   decodeInvitation,

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 
 /** The clock is read once for this many writes. */
 export const WRITES_PER_ROUND = 64;

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { AuthenticatedPeer, Handshake, Host, TlsTransport } from '@lictor/traffic/internal';
 import { type Invitation, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { Lane } from '../tunnel/lane.ts';

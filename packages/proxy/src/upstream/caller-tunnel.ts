@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { type AuthenticatedPeer, type Handshake, type Host, REFUSAL, type Refusal } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';

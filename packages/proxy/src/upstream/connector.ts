@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import {
   type AuthenticatedPeer,
   type ClusterName,

@@ -1,4 +1,4 @@
-import type { Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
 import type { StreamRegistry } from '@lictor/traffic/internal';
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';

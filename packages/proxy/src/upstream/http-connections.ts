@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
+import type { Clock } from '@lictor/base';
 import { isMovable } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
-import { type HttpHandler, type ServedConnection, serveHttp } from '@lictor/traffic';
-import type { HeaderLimit, RelayCounters } from '@lictor/traffic/internal';
+import { type HeaderLimit, type HttpHandler, type RelayCounters, type ServedConnection, serveHttp } from '@lictor/traffic/internal';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { Shed } from '../sockets/shed.ts';
 

@@ -1,5 +1,6 @@
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
-import type { CheckServiceNode } from '@lictor/protocol';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { instance } from '../testing/harness.ts';
 import { pollQuery } from './query-poll.ts';

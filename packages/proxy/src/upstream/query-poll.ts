@@ -1,4 +1,5 @@
-import type { CheckServiceNode, Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import type { Read } from '../control-plane/control-plane.ts';
 import { watch, type WatchDeps } from '../control-plane/watch.ts';
 

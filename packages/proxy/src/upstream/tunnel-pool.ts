@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import { DEFAULT_POOL_LIMITS, IdlePool, type PoolLimits } from '../tunnel/idle-pool.ts';
 import type { CallerTunnel, CallerTunnelOwner } from './caller-tunnel.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.ts';
 
 export interface RaftOptions {

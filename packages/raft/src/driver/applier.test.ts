@@ -1,4 +1,4 @@
-import { type Clock, silentMetrics } from '@lictor/protocol';
+import { type Clock, silentMetrics } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { entry } from '../testing/driven-core.ts';
 import { Applier } from './applier.ts';

@@ -1,8 +1,8 @@
-import { setImmediate as immediately } from 'node:timers';
 // oxlint-disable-next-line lictor/one-time-slicer -- The applier charges the slicer's budget, and waits only when that is used up.
+import { setImmediate as immediately } from 'node:timers';
 import { setImmediate } from 'node:timers/promises';
+import type { Clock } from '@lictor/base';
 import { type TurnBudget, turnBudgetOf } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
 import type { Entry } from '../core/entry.ts';
 import type { NodeMetrics } from './node-metrics.ts';
 import type { StateMachine } from './ports.ts';

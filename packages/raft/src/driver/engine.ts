@@ -1,5 +1,4 @@
-import { messageOf, toError } from '@lictor/base';
-import type { Timer } from '@lictor/protocol';
+import { messageOf, type Timer, toError } from '@lictor/base';
 import type { Effects, PersistBatch, Status } from '../core/effects.ts';
 import type { Entry, Membership, SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
@@ -12,7 +11,7 @@ import { LogWriter, type Written } from './log-writer.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { NodeMetrics } from './node-metrics.ts';
 import { otherAddresses, transferTarget } from './node-status.ts';
-import type { NodeOptions, NodeDeps } from './options.ts';
+import type { NodeDeps, NodeOptions } from './options.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 import { ReadQueue } from './read-queue.ts';
 import type { RecoveredNode } from './recover.ts';

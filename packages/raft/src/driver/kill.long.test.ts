@@ -4,8 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { seededRandom } from '@lictor/base';
 import { afterAll, describe, expect, it } from 'vitest';
-import { seededRandom } from '@lictor/protocol/testing';
 
 const VICTIM = join(import.meta.dirname, 'testing', 'victim.ts');
 const ROUNDS = 5;

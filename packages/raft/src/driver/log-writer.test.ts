@@ -1,9 +1,9 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { PersistBatch } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
-import { entry } from '../testing/driven-core.ts';
 import { MemoryLogStore } from '../storage/memory-log-store.ts';
+import { entry } from '../testing/driven-core.ts';
 import { LogWriter } from './log-writer.ts';
 
 function batchOf(entries: readonly Entry[], term = 1): PersistBatch {

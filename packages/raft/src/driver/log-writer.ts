@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { PersistBatch } from '../core/effects.ts';
 import type { Entry, SnapshotMeta } from '../core/entry.ts';
 import type { LogStore } from './ports.ts';

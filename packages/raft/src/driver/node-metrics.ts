@@ -1,4 +1,4 @@
-import type { Clock, Metrics } from '@lictor/protocol';
+import type { Clock, Metrics } from '@lictor/base';
 import type { Role, Status } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';

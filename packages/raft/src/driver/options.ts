@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { Status } from '../core/effects.ts';
 import type { Membership, NodeId } from '../core/entry.ts';
 import type { RaftOptions } from '../core/options.ts';

@@ -1,4 +1,4 @@
-import type { Clock, MetricLabels, Metrics } from '@lictor/protocol';
+import type { Clock, MetricLabels, Metrics } from '@lictor/base';
 import type { NodeId } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 

@@ -1,5 +1,5 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import { MemoryLogStore } from '../storage/memory-log-store.ts';

@@ -1,5 +1,5 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { expect, it } from 'vitest';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import { MemorySnapshotStore } from '../storage/memory-snapshot-store.ts';

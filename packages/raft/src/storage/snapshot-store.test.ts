@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { MemoryLogger } from '@lictor/base/testing';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';

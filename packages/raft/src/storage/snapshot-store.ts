@@ -1,5 +1,4 @@
-import { freeBytes } from '@lictor/base';
-import type { Logger } from '@lictor/protocol';
+import { freeBytes, type Logger } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { SnapshotReceiver, SnapshotStore, StoredSnapshot } from '../driver/ports.ts';

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import type { Effects } from '../core/effects.ts';
 import type { Entry, EntryKind, HardState, Membership, SnapshotMeta } from '../core/entry.ts';
 import { EMPTY_MEMBERSHIP, encodeMembership } from '../core/membership.ts';

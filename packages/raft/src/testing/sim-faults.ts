@@ -1,10 +1,10 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
+import type { VirtualTime } from '@lictor/base/testing';
 import type { NodeId } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { MembershipChange } from '../core/membership.ts';
-import { type Sent, SIM_OPTIONS, type SimNode } from './sim-node.ts';
-import type { VirtualTime } from '@lictor/protocol/testing';
 import type { FaultPlan } from './fault-plan.ts';
+import { type Sent, SIM_OPTIONS, type SimNode } from './sim-node.ts';
 
 /** The parts of a simulation that faults read and change. */
 export interface SimWorld {

@@ -1,6 +1,6 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { PersistBatch } from '../core/effects.ts';
-import { type Entry, type HardState, type NodeId, type SnapshotMeta } from '../core/entry.ts';
+import type { Entry, HardState, NodeId, SnapshotMeta } from '../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import { DEFAULT_LIMITS, type RaftOptions } from '../core/options.ts';

@@ -1,13 +1,13 @@
-import { seededRandom, VirtualTime } from '@lictor/protocol/testing';
-import type { Random } from '@lictor/protocol';
+import { type Random, seededRandom } from '@lictor/base';
+import { VirtualTime } from '@lictor/base/testing';
 import type { NodeId } from '../core/entry.ts';
+import { RaftError } from '../core/errors.ts';
 import { isJoint } from '../core/membership.ts';
 import type { RaftOptions } from '../core/options.ts';
-import { RaftError } from '../core/errors.ts';
+import { drawFaultPlan, type FaultPlan, NO_FAULTS } from './fault-plan.ts';
 import { SafetyObserver, SafetyViolation } from './observers.ts';
 import { SimFaults, type SimWorld } from './sim-faults.ts';
-import { type Sent, SimNode, SIM_OPTIONS } from './sim-node.ts';
-import { NO_FAULTS, drawFaultPlan, type FaultPlan } from './fault-plan.ts';
+import { type Sent, SIM_OPTIONS, SimNode } from './sim-node.ts';
 
 export interface SimulationOptions {
   readonly seed: number;

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import type { PersistBatch } from '../core/effects.ts';
 import type { Entry, HardState, NodeId, SnapshotMeta } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';

@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { AppendRequest } from '../core/message.ts';
 import { CommitNotices } from './commit-notices.ts';

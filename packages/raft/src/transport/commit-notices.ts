@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import type { AppendRequest } from '../core/message.ts';
 
 /** The longest time for which a follower of a busy leader does not learn of a commit. */

@@ -1,9 +1,9 @@
 import { connect as connectSocket } from 'node:net';
 import { queryObjects } from 'node:v8';
 import * as grpc from '@grpc/grpc-js';
-import { type Clock, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { type Clock, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { closed, until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SnapshotMeta } from '../core/entry.ts';

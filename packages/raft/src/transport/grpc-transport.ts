@@ -1,5 +1,5 @@
 import * as grpc from '@grpc/grpc-js';
-import type { Clock, Logger, Metrics } from '@lictor/protocol';
+import type { Clock, Logger, Metrics } from '@lictor/base';
 import type { NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot, Transport, TransportHandler } from '../driver/ports.ts';

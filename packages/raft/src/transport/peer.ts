@@ -1,6 +1,5 @@
 import * as grpc from '@grpc/grpc-js';
-import { freeBytes } from '@lictor/base';
-import type { Clock, Logger, Metrics } from '@lictor/protocol';
+import { type Clock, freeBytes, type Logger, type Metrics } from '@lictor/base';
 import { entryBytes, type NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';

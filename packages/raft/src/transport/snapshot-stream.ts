@@ -1,6 +1,5 @@
 import { once } from 'node:events';
-import type { Client, ClientDuplexStream, Metadata, ServerDuplexStream } from '@grpc/grpc-js';
-import { status } from '@grpc/grpc-js';
+import { type Client, type ClientDuplexStream, type Metadata, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { messageOf } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';

@@ -1,6 +1,5 @@
-import { toError } from '@lictor/base';
+import { type Clock, type Logger, type Random, silentLogger, toError } from '@lictor/base';
 import { AuditLog, TrafficMeter, withInstance } from '@lictor/mesh/internal';
-import { type Clock, type Logger, type Random, silentLogger } from '@lictor/protocol';
 import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { type InboundRules, MeshRuntime, SnapshotFeed, type Upstream } from '@lictor/traffic/internal';
 import type { LictorClient } from '../client.ts';

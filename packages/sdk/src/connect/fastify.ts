@@ -3,11 +3,11 @@ import { Server as HttpServer } from 'node:http';
 import { type ListenOptions, type Server, Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
+import type { Logger } from '@lictor/base';
 import type { FastifyInstance, FastifyPluginAsync, FastifyRequest, RawServerBase } from 'fastify';
-import type { Logger } from '@lictor/protocol';
 import type { AnyLogger } from './logger.ts';
-import { join, type JoinOptions, Mesh } from './mesh.ts';
 import { MeshError } from './mesh-error.ts';
+import { join, type JoinOptions, Mesh } from './mesh.ts';
 import { callerOf, type MeshCaller } from './server/caller.ts';
 import type { MeshServerOptions } from './server/servers.ts';
 

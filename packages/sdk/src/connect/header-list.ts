@@ -1,4 +1,4 @@
-import type { HeaderList } from '@lictor/traffic';
+import type { HeaderList } from '@lictor/traffic/internal';
 
 /** Returns the list of values for each header name. */
 export function groupHeaders(list: HeaderList): Record<string, string[]> {

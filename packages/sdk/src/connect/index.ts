@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 import '@lictor/protocol/internal/check-node';
 
-export type { Logger } from '@lictor/protocol';
+export type { Logger } from '@lictor/base';
 export type { ConnectOptions } from './client/connect.ts';
 export type { MeshDispatcher } from './client/dispatcher.ts';
 export type { LocalPort } from './client/local-port.ts';

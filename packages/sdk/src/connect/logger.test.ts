@@ -1,8 +1,9 @@
 import { Console } from 'node:console';
 import { PassThrough } from 'node:stream';
+import { silentLogger } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
 import { pino } from 'pino';
 import { describe, expect, it } from 'vitest';
-import { Secret, silentLogger } from '@lictor/protocol';
 import { adaptLogger, type AnyLogger } from './logger.ts';
 
 function linesOf(create: (output: PassThrough) => AnyLogger): string[] {

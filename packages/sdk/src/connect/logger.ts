@@ -1,4 +1,4 @@
-import type { LogFields, Logger, LogLevel } from '@lictor/protocol';
+import type { LogFields, Logger, LogLevel } from '@lictor/base';
 
 type PinoMethod = (fields: object, message: string) => void;
 

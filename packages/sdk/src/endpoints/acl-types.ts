@@ -1,4 +1,4 @@
-import type { AclAuthMethod, AclBindingRule, AclLink, AclPolicy, AclRole, AclToken, AclTokenExpansion } from '@lictor/protocol';
+import type { AclAuthMethod, AclBindingRule, AclLink, AclPolicy, AclRole, AclToken, AclTokenExpansion } from '@lictor/protocol/internal';
 import type { InJson, Sparse } from './in-json.ts';
 
 /** Grants the permissions that a service and its sidecar need. */

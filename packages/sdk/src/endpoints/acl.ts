@@ -6,7 +6,7 @@ import type {
   AclResource,
   OidcAuthUrlRequest,
   OidcCallbackRequest,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import { AclCollection, BindingRuleCollection, NamedAclCollection, TokenCollection } from './acl-collections.ts';

@@ -1,4 +1,4 @@
-import type { CheckDefinition, HealthCheck, NodeService, schema, ServiceDefinition } from '@lictor/protocol';
+import type { CheckDefinition, HealthCheck, NodeService, schema, ServiceDefinition } from '@lictor/protocol/internal';
 import type { InJson } from './in-json.ts';
 
 /** The fields of an instance that are never omitted. */

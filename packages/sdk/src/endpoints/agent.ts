@@ -1,7 +1,15 @@
 import type { Readable } from 'node:stream';
-import type { CaRoots, ConnectAuthorizeRequest, DoctorReport, IssuedCert } from '@lictor/protocol';
-import type { ProxyReport, ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
+import type {
+  CaRoots,
+  ConnectAuthorizeRequest,
+  DoctorReport,
+  IssuedCert,
+  ProxyReport,
+  ProxySnapshot,
+  ProxySnapshotRequest,
+} from '@lictor/protocol/internal';
 import { apiPath, type HttpClient, type Parameters } from '../http.ts';
+import { followProxySnapshots } from '../proxy-snapshots.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type {
   AgentMember,
@@ -12,7 +20,6 @@ import type {
   CheckRegistration,
   ServiceRegistration,
 } from './agent-types.ts';
-import { followProxySnapshots } from '../proxy-snapshots.ts';
 
 export interface MembersOptions extends QueryOptions {
   /** Lists the WAN pool, which only a server can answer. Default: false, which lists the LAN pool. */

@@ -7,11 +7,11 @@ import type {
   ServiceAddress,
   ServiceKind,
   Weights,
-} from '@lictor/protocol';
-import type { AgentService } from './agent-types.ts';
-import type { InJson } from './in-json.ts';
+} from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
+import type { AgentService } from './agent-types.ts';
+import type { InJson } from './in-json.ts';
 
 /** One service instance as /v1/catalog/service returns it, in one object with its node. */
 export interface CatalogService {

@@ -1,5 +1,5 @@
 import type { TypedConfigEntry } from '@lictor/mesh/internal';
-import type { ConfigEntry, ConfigEntryChange, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol';
+import type { ConfigEntry, ConfigEntryChange, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 

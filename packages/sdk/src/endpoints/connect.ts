@@ -3,6 +3,7 @@ import {
   type CaConfiguration,
   type CaConfigurationRequest,
   type CaRoots,
+  foldName,
   type Intention,
   type IntentionPermission,
   type IntentionRequest,
@@ -11,9 +12,9 @@ import {
   type schema,
   type TapFilter,
   type TapPage,
+  type TrafficReport,
   WILDCARD,
-} from '@lictor/protocol';
-import { foldName, type TrafficReport } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { ApiError } from '../errors.ts';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';

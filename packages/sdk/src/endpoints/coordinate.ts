@@ -1,4 +1,4 @@
-import type { NodeCoordinate } from '@lictor/protocol';
+import type { NodeCoordinate } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions } from '../query.ts';
 

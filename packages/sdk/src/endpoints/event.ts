@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { FiredEvent } from '@lictor/protocol';
+import type { FiredEvent } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type { InJson } from './in-json.ts';

@@ -1,4 +1,4 @@
-import type { CheckServiceNode } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions } from '../query.ts';
 import type { ApiHealthCheck } from './agent-types.ts';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import { ConfigurationError } from '../errors.ts';
 import { type HttpClient, keyPath, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';

@@ -3,14 +3,14 @@ import type {
   AutopilotServer as ServerState,
   AutopilotState as GroupState,
   KeyringReport,
+  RaftConfiguration,
   Secret,
-} from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { QueryOptions, WriteOptions } from '../query.ts';
 import type { InJson } from './in-json.ts';
 
-export type { RaftConfiguration } from '@lictor/protocol';
+export type { RaftConfiguration } from '@lictor/protocol/internal';
 
 export type RaftServer = RaftConfiguration['Servers'][number];
 

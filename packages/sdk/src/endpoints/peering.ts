@@ -1,4 +1,4 @@
-import type { ExportedService, Peering, PeeringEstablishRequest, PeeringTokenRequest } from '@lictor/protocol';
+import type { ExportedService, Peering, PeeringEstablishRequest, PeeringTokenRequest } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 

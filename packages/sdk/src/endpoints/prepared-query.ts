@@ -1,4 +1,4 @@
-import type { PreparedQuery, PreparedQueryResult, PreparedQueryTarget } from '@lictor/protocol';
+import type { PreparedQuery, PreparedQueryResult, PreparedQueryTarget } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type { ApiCheckServiceNode } from './health.ts';

@@ -1,4 +1,4 @@
-import type { ServiceCheckReference, Session } from '@lictor/protocol';
+import type { ServiceCheckReference, Session } from '@lictor/protocol/internal';
 import { apiPath, type HttpClient } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type { InJson } from './in-json.ts';

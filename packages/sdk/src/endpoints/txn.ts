@@ -1,8 +1,7 @@
 import { Buffer } from 'node:buffer';
-import type { HealthCheck, KvEntry, Node, NodeService, TxnError } from '@lictor/protocol';
-import type { TXN_CATALOG_VERBS, TXN_KV_VERBS } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import type { HealthCheck, KvEntry, Node, NodeService, TXN_CATALOG_VERBS, TXN_KV_VERBS, TxnError } from '@lictor/protocol/internal';
 import { ApiError } from '../errors.ts';
+import { apiPath, type HttpClient } from '../http.ts';
 import { parseJson, stringifyJson } from '../json.ts';
 import type { WriteOptions } from '../query.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { LictorClient } from '../client.ts';
 import type { SessionDefinition } from '../endpoints/session.ts';
 import type { QueryOptions } from '../query.ts';

@@ -1,4 +1,5 @@
-import { formatDuration, parseDuration, sleep } from '@lictor/protocol';
+import { sleep } from '@lictor/base';
+import { formatDuration, parseDuration } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import type { SessionDefinition } from '../endpoints/session.ts';
 

@@ -1,9 +1,10 @@
-import { type KvEntry, sleep } from '@lictor/protocol';
+import { sleep } from '@lictor/base';
+import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import { LOCK_FLAG, MONITOR_RETRY_MS, RETRY_MS, SESSION_TTL_MS } from './constants.ts';
 import { acquireWithSession, contend } from './contend.ts';
 import type { HeldSession } from './held-session.ts';
-import { withErrorPrefix, LockError } from './lock-error.ts';
+import { LockError, withErrorPrefix } from './lock-error.ts';
 import { monitor } from './monitor.ts';
 import type { LockingOptions, LostSignal } from './options.ts';
 

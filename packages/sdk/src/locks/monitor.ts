@@ -1,4 +1,4 @@
-import { sleep } from '@lictor/protocol';
+import { sleep } from '@lictor/base';
 import type { LictorClient } from '../client.ts';
 import { isRetryable } from '../errors.ts';
 import type { Answer, QueryOptions } from '../query.ts';

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { posix } from 'node:path';
 import { messageOf } from '@lictor/base';
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import { MONITOR_RETRY_MS, SEMAPHORE_FLAG, SEMAPHORE_KEY, SESSION_TTL_MS } from './constants.ts';
 import { acquireWithSession, contend } from './contend.ts';

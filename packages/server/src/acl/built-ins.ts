@@ -1,10 +1,13 @@
+import type { Logger } from '@lictor/base';
 import { globalRules } from '@lictor/mesh/internal';
-import type { AclPolicy, AclToken, Logger, Secret } from '@lictor/protocol';
 import {
+  type AclPolicy,
+  type AclToken,
   ANONYMOUS_ACCESSOR_ID,
   ANONYMOUS_SECRET_ID,
   GLOBAL_MANAGEMENT_POLICY_ID,
   GLOBAL_READ_ONLY_POLICY_ID,
+  type Secret,
 } from '@lictor/protocol/internal';
 import { ACL_BOOTSTRAP, ACL_POLICY_SET, ACL_TOKEN_SET, bootstrapIndexOf, isTokenIdInUse } from '../fsm/commands/acl.ts';
 import { aclPoliciesTable } from '../state/tables/acl.ts';

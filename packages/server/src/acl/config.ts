@@ -1,4 +1,4 @@
-import { type AclSettings, NO_TOKEN, type Secret } from '@lictor/protocol';
+import { type AclSettings, NO_TOKEN, type Secret } from '@lictor/protocol/internal';
 
 /** The ACL settings of a server. */
 export interface ServerAclConfig extends AclSettings {

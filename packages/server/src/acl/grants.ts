@@ -1,5 +1,5 @@
 import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
-import type { AclGrants } from '@lictor/protocol';
+import type { AclGrants } from '@lictor/protocol/internal';
 import { aclPoliciesTable } from '../state/tables/acl.ts';
 import type { StateReader } from '../state/types.ts';
 import { normalizeLinks } from './links.ts';

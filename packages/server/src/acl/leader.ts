@@ -1,13 +1,12 @@
 import { shareCalls } from '@lictor/base';
-import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue } from '@lictor/protocol';
-import type { WriteMethod, WriteReply } from '@lictor/protocol/internal';
+import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue, WriteMethod, WriteReply } from '@lictor/protocol/internal';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { NO_PROGRESS, ReplicationLoop, type ReplicatorDeps } from '../replication/loop.ts';
 import type { StateStore } from '../state/store.ts';
 import { writeBuiltIns } from './built-ins.ts';
 import type { ServerAclConfig } from './config.ts';
-import { AclReplicator, aclReplicationStatus } from './replication/replicator.ts';
+import { aclReplicationStatus, AclReplicator } from './replication/replicator.ts';
 import { TokenReaper } from './token-reaper.ts';
 
 export interface AclLeaderDeps extends ReplicatorDeps {

@@ -1,4 +1,4 @@
-import type { AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import type { AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol/internal';
 import { aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
 import { rowKey } from '../state/tables/keys.ts';
 import type { StateReader, Table } from '../state/types.ts';

@@ -1,3 +1,4 @@
+import type { Clock, Logger, Metrics } from '@lictor/base';
 import {
   atExpiry,
   Authorizers,
@@ -10,20 +11,18 @@ import {
 } from '@lictor/mesh/internal';
 import {
   type AclToken,
-  type Clock,
-  type Logger,
-  type Metrics,
+  ANONYMOUS_ACCESSOR_ID,
+  ANONYMOUS_SECRET_ID,
   NO_TOKEN,
   type RaftIndex,
   type ResolvedToken,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
-import { ANONYMOUS_ACCESSOR_ID, ANONYMOUS_SECRET_ID } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import { bootstrapIndexOf } from '../fsm/commands/acl.ts';
 import type { StateStore } from '../state/store.ts';
-import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
+import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import type { ServerAclConfig } from './config.ts';
 import { learningModeOf, resolveStoredToken, type RowReader } from './token-rules.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { type Clock, LictorError, type Random } from '@lictor/protocol';
+import type { Clock, Random } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { Applied } from '../consensus/types.ts';
 import type { StateReader } from '../state/types.ts';
 

@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc } from '@lictor/protocol';
+import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from './config.ts';
 
 type Routes = { readonly [M in RpcMethod]?: (request: RpcRequest<M>, options: CallOptions) => Promise<RpcReply<M>> };

@@ -1,4 +1,5 @@
-import type { AclToken, Timer } from '@lictor/protocol';
+import type { Timer } from '@lictor/base';
+import type { AclToken } from '@lictor/protocol/internal';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { ACL_TOKEN_REAP, hasExpired } from '../fsm/commands/acl.ts';
 import { aclTokensTable, minuteOf } from '../state/tables/acl.ts';

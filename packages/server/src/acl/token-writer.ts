@@ -1,5 +1,13 @@
-import { type AclToken, type AclTokenRequest, formatDuration, LictorError, randomUuid } from '@lictor/protocol';
-import { aclTokenRequest, MIN_TOKEN_TTL_MS, type WriteReply } from '@lictor/protocol/internal';
+import { randomUuid } from '@lictor/base';
+import {
+  type AclToken,
+  type AclTokenRequest,
+  aclTokenRequest,
+  formatDuration,
+  LictorError,
+  MIN_TOKEN_TTL_MS,
+  type WriteReply,
+} from '@lictor/protocol/internal';
 import { ACL_TOKEN_DELETE, ACL_TOKEN_SET, type AclSetBody, hasExpired, hasUsableSecret } from '../fsm/commands/acl.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import { aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';

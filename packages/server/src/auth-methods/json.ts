@@ -1,4 +1,4 @@
-import { decode, type schema } from '@lictor/protocol';
+import { decode, type schema } from '@lictor/protocol/internal';
 import { type Outbound, type OutboundRequest, type OutboundResponse, refuse } from './verifier.ts';
 
 /** Decodes JSON that may hold credentials. The parser's own errors quote the text, so they are replaced. */

@@ -1,6 +1,6 @@
 import { hideInText } from '@lictor/base';
 import { fields } from '@lictor/mesh/internal';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { fetchJson } from './json.ts';
 import { jwtHeader } from './jwt/signature.ts';
 import { obeyRetryAfter } from './retry-after.ts';

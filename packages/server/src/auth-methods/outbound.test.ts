@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { createOutbound, MAX_OUTBOUND_REQUESTS, OUTBOUND_TIMEOUT_MS, type OutboundNetwork } from './outbound.ts';
 import { MAX_PROVIDER_ANSWER_BYTES, systemNetwork } from './system-network.ts';

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
-import { doneWithin } from '@lictor/base';
-import { type Clock, formatDuration, LictorError } from '@lictor/protocol';
+import { type Clock, doneWithin } from '@lictor/base';
+import { formatDuration, LictorError } from '@lictor/protocol/internal';
 import { type Outbound, type OutboundRequest, type OutboundResponse, refuse, refuseWithin } from './verifier.ts';
 
 export const OUTBOUND_TIMEOUT_MS = 10_000;

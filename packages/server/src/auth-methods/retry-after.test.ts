@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { MAX_OUTBOUND_REQUESTS } from './outbound.ts';
 import { MAX_RETRIES, obeyRetryAfter, RETRY_PERIOD_MS } from './retry-after.ts';

@@ -1,5 +1,5 @@
-import { retryAfterMs } from '@lictor/base';
-import { type Clock, LictorError, sleep } from '@lictor/protocol';
+import { type Clock, retryAfterMs, sleep } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { MAX_OUTBOUND_REQUESTS } from './outbound.ts';
 import type { Outbound } from './verifier.ts';
 

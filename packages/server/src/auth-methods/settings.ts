@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { DecodeError, decode, type schema } from '@lictor/protocol';
+import { decode, DecodeError, type schema } from '@lictor/protocol/internal';
 import { type MethodConfig, type Outbound, refuse } from './verifier.ts';
 
 /** Unknown keys are errors, because a misspelt restriction would otherwise restrict nothing. */

@@ -1,13 +1,6 @@
-import type { FilterType } from '@lictor/mesh';
-import {
-  type AclAuthMethod,
-  type Clock,
-  LictorError,
-  type Logger,
-  type OidcAuthUrlRequest,
-  type OidcCallbackRequest,
-  type Random,
-} from '@lictor/protocol';
+import type { Clock, Logger, Random } from '@lictor/base';
+import type { FilterType } from '@lictor/mesh/internal';
+import { type AclAuthMethod, LictorError, type OidcAuthUrlRequest, type OidcCallbackRequest } from '@lictor/protocol/internal';
 
 /** The identity of a caller, as an identity provider has confirmed it. */
 export interface VerifiedIdentity {

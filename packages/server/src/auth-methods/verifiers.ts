@@ -1,5 +1,5 @@
 import { lazyPromise } from '@lictor/base';
-import type { AclAuthMethod } from '@lictor/protocol';
+import type { AclAuthMethod } from '@lictor/protocol/internal';
 import { createOutbound } from './outbound.ts';
 import { systemNetwork } from './system-network.ts';
 import { type MethodConfig, refuse, type Verifier, type VerifierDeps } from './verifier.ts';

@@ -1,8 +1,9 @@
-import type { AutopilotFields, AutopilotState, Clock, Logger, Metrics, RaftStats, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Timer } from '@lictor/base';
+import type { AutopilotFields, AutopilotState, RaftStats } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
+import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import { AUTOPILOT_SET_CONFIG, type SetAutopilotBody } from '../fsm/commands/autopilot.ts';
-import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { AUTOPILOT_KEY, autopilotTable } from '../state/tables/autopilot.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
 import type { StateReader } from '../state/types.ts';
@@ -10,7 +11,7 @@ import { decideChanges, REMOVED_HOLD_MS } from './changes.ts';
 import { Probes, type ProbeTarget } from './probes.ts';
 import { toState } from './state.ts';
 import { trackServers } from './track.ts';
-import type { Change, Assessment, LogEnd, Observation, TrackedServer } from './types.ts';
+import type { Assessment, Change, LogEnd, Observation, TrackedServer } from './types.ts';
 
 /** The time between two checks of the membership, as in Consul. */
 const RECONCILE_INTERVAL_MS = 10_000;

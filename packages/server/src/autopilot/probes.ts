@@ -1,5 +1,5 @@
-import { isObject } from '@lictor/base';
-import { type Clock, LictorError, type Logger, type RaftStats, type Timer } from '@lictor/protocol';
+import { type Clock, isObject, type Logger, type Timer } from '@lictor/base';
+import { LictorError, type RaftStats } from '@lictor/protocol/internal';
 import type { LogEnd, ServerSample } from './types.ts';
 
 /** How often servers are asked for their status, as in Consul. */

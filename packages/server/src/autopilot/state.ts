@@ -1,4 +1,4 @@
-import type { AutopilotServer, AutopilotState } from '@lictor/protocol';
+import type { AutopilotServer, AutopilotState } from '@lictor/protocol/internal';
 import type { TrackedServer } from './types.ts';
 
 /** Converts the tracked servers to the answer of /v1/operator/autopilot/state. */

@@ -1,5 +1,4 @@
-import type { AutopilotFields, AutopilotServer, RaftStats } from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
+import type { AutopilotFields, AutopilotServer, RaftConfiguration, RaftStats } from '@lictor/protocol/internal';
 import type { ServerMember } from '../cluster/directory.ts';
 
 /** The Raft status of one server, and the end of the leader's log when it was asked. */

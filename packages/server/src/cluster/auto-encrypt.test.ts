@@ -1,16 +1,16 @@
+import { silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { allowAll } from '@lictor/mesh/internal';
-import { DEFAULT_PARTITION } from '@lictor/pki/internal';
-import { LictorError, type RpcRequest, Secret, type ServerRpc, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { createCsr, DEFAULT_PARTITION, generatePrivateKey } from '@lictor/pki/internal';
+import { createTestCa } from '@lictor/pki/testing';
+import { LictorError, type RpcRequest, Secret, type ServerRpc } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type CaHarness, caRequest, createCaHarness } from '../connect-ca/testing/harness.ts';
 import type { ConnectCa } from '../connect-ca/manager.ts';
+import { type CaHarness, caRequest, createCaHarness } from '../connect-ca/testing/harness.ts';
 import { createAutoEncryptWrites } from '../rpc/endpoints/auto-encrypt.ts';
 import type { WriteContext } from '../rpc/types.ts';
-import { createEnrollment, followMeshRoots } from './auto-encrypt.ts';
-import { createTestCa } from '@lictor/pki/testing';
 import type { MeshTrust } from '../tls/index.ts';
-import { createCsr, generatePrivateKey } from '@lictor/pki';
+import { createEnrollment, followMeshRoots } from './auto-encrypt.ts';
 
 const denyAll = { ...allowAll, allows: () => false };
 const REQUEST = { csr: 'csr', datacenter: 'dc1' };

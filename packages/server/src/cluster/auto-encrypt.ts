@@ -1,13 +1,12 @@
-import { isObject } from '@lictor/base';
+import { type Clock, isObject, type Logger, type Metrics } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type CallOptions, type Clock, LictorError, type Logger, type Metrics, type RpcRequest, type ServerRpc } from '@lictor/protocol';
-import { METHODS } from '@lictor/protocol/internal';
-import type { AgentAdmission, ServedCall } from './network.ts';
+import { type CallOptions, LictorError, METHODS, type RpcRequest, type ServerRpc } from '@lictor/protocol/internal';
+import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { SigningLimiter } from '../connect-ca/signing-limiter.ts';
 import { requireAutoConfig } from '../rpc/endpoints/auto-config/index.ts';
 import { requireAllowed } from '../rpc/endpoints/auto-encrypt.ts';
-import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import type { StateStore } from '../state/store.ts';
+import type { AgentAdmission, ServedCall } from './network.ts';
 
 export interface EnrollmentOptions {
   readonly datacenter: string;

@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { AGENT_CALLS, ServerRpcClient } from '../server-rpc/index.ts';

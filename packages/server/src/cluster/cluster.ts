@@ -1,10 +1,11 @@
-import type { CallOptions, Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
-import type { Transport } from '@lictor/raft';
-import type { RaftConsensus } from '../consensus/index.ts';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { CallOptions, ServerRpc } from '@lictor/protocol/internal';
+import type { Transport } from '@lictor/raft/internal';
 import { noLeader } from '../consensus/errors.ts';
-import type { RemoteCalls } from '../forward/forwarder.ts';
+import type { RaftConsensus } from '../consensus/index.ts';
 import { announceLocalGateways } from '../federation/local-gateways.ts';
 import type { GatewayFederation } from '../federation/types.ts';
+import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { StateStore } from '../state/store.ts';
 import type { RpcTlsMaterial } from '../tls/index.ts';
 import { createEnrollment, followMeshRoots } from './auto-encrypt.ts';

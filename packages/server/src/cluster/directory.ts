@@ -1,5 +1,5 @@
 import { joinHostPort, parseHostPortOr } from '@lictor/base';
-import type { Member, MemberStatus } from '@lictor/protocol';
+import type { Member, MemberStatus } from '@lictor/protocol/internal';
 
 /** A server of this datacenter, as the servers' heartbeats describe it. */
 export interface ServerMember {

@@ -1,6 +1,7 @@
-import { type Clock, LictorError, type Logger, type Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ServerDirectory, ServerMember } from './directory.ts';
-import { type ClusterLog, type ServerHeartbeat, type MemberRecord, MemberTable } from './member-table.ts';
+import { type ClusterLog, type MemberRecord, MemberTable, type ServerHeartbeat } from './member-table.ts';
 
 export interface HeartbeatTransport {
   /**

@@ -1,14 +1,14 @@
-import { LictorError } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createServerConfig } from '../config.ts';
-import type { NetworkConfig } from './config.ts';
 import { advanceUntil, createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
+import type { NetworkConfig } from './config.ts';
 import { ServerDiscovery } from './discovery.ts';
 import type { ServerHeartbeat } from './member-table.ts';
 import type { ClusterNetwork } from './network.ts';

@@ -1,7 +1,7 @@
-import { randomInteger } from '@lictor/base';
-import { LictorError, type Random } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type Random, randomInteger, seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { ServerDiscovery } from './discovery.ts';
 import { ClusterFormation, type UninitializedLog } from './formation.ts';

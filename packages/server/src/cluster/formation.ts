@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type Logger, type Random, randomUuid, type Timer } from '@lictor/protocol';
+import { type Clock, type Logger, type Random, randomUuid, type Timer } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { logFailed } from '../consensus/errors.ts';
 import type { ServerMember } from './directory.ts';
 import { HEARTBEAT_INTERVAL_MS, type ServerDiscovery } from './discovery.ts';

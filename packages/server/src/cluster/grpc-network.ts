@@ -1,7 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
-import { doneWithin } from '@lictor/base';
-import type { Clock, Logger, Metrics } from '@lictor/protocol';
-import { GrpcTransport, type Transport } from '@lictor/raft';
+import { type Clock, doneWithin, type Logger, type Metrics } from '@lictor/base';
+import { GrpcTransport, type Transport } from '@lictor/raft/internal';
 import { createGatewayLinks, type GatewayLinks } from '../federation/links.ts';
 import type { GatewayFederation } from '../federation/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
@@ -10,10 +9,10 @@ import {
   createServerRpcService,
   ENROLL_CALLS,
   ENROLL_LIMITS,
-  ServerRpcClient,
-  type ServerRpcService,
   RpcListener,
   type RpcListenerOptions,
+  ServerRpcClient,
+  type ServerRpcService,
 } from '../server-rpc/index.ts';
 import { loadRpcTlsFiles, RpcTls, type RpcTlsMaterial } from '../tls/index.ts';
 import type { ClusterConfig, NetworkConfig } from './config.ts';

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { decode, LictorError, schema } from '@lictor/protocol';
-import { type ServerHeartbeat, MAX_MEMBERS } from './member-table.ts';
+import { decode, LictorError, schema } from '@lictor/protocol/internal';
+import { MAX_MEMBERS, type ServerHeartbeat } from './member-table.ts';
 
 export const MAX_HEARTBEAT_BYTES = 256 * 1024;
 

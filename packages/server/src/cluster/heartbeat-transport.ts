@@ -1,5 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
-import { type Clock, LictorError } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { LRUCache } from 'lru-cache';
 import type { HeartbeatTransport } from './discovery.ts';

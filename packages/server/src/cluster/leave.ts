@@ -1,5 +1,5 @@
-import { doneWithin } from '@lictor/base';
-import { type Clock, formatDuration, type Logger, sleep } from '@lictor/protocol';
+import { type Clock, doneWithin, type Logger, sleep } from '@lictor/base';
+import { formatDuration } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { ClusterConfig } from './config.ts';
 import type { ServerDiscovery } from './discovery.ts';

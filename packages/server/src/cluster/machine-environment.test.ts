@@ -3,13 +3,13 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createAgentCalls } from '../agent-rpc.ts';
-import type { NetworkConfig } from './config.ts';
 import { put, TestCluster } from '../testing/cluster.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
+import type { NetworkConfig } from './config.ts';
 
 type Tls = NonNullable<NetworkConfig['tls']>;
 const NAMES = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
-import type { CallOptions } from '@lictor/protocol';
-import type { Transport } from '@lictor/raft';
-import type { MeshTrust, RpcTlsMaterial } from '../tls/index.ts';
+import type { CallOptions } from '@lictor/protocol/internal';
+import type { Transport } from '@lictor/raft/internal';
 import type { RemoteCalls } from '../forward/forwarder.ts';
+import type { MeshTrust, RpcTlsMaterial } from '../tls/index.ts';
 import type { ServerDiscovery } from './discovery.ts';
 
 /** Serves one call that arrived over the network, and resolves with the whole reply. */

@@ -1,7 +1,7 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { ClusterConfig } from './config.ts';
 import type { ServerDirectory } from './directory.ts';
-import { type MemberRecord, memberOf } from './member-table.ts';
+import { memberOf, type MemberRecord } from './member-table.ts';
 
 /** How this server describes itself in its heartbeats. */
 export function selfRecord(config: ClusterConfig, clock: Clock): MemberRecord {

@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { NetworkConfig } from './config.ts';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { until } from '@lictor/test-kit';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type AgentCalls, createAgentCalls } from '../agent-rpc.ts';
 import { ServerRpcClient } from '../server-rpc/index.ts';
 import { put, TestCluster } from '../testing/cluster.ts';
-import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
 import { AgentTls, type RpcTlsMaterial, type RpcTlsOptions } from '../tls/index.ts';
+import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';
+import type { NetworkConfig } from './config.ts';
 
 type Tls = NonNullable<NetworkConfig['tls']>;
 const NAMES = ['a', 'b', 'c'];

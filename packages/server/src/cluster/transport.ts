@@ -1,4 +1,4 @@
-import type { Transport } from '@lictor/raft';
+import type { Transport } from '@lictor/raft/internal';
 import type { ServerDirectory } from './directory.ts';
 import type { RouteTo } from './network.ts';
 

@@ -1,4 +1,4 @@
-import type { Metrics } from '@lictor/protocol';
+import type { Metrics } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { registration } from '../testing/endpoints.ts';
 import { createTestServer } from '../testing/index.ts';

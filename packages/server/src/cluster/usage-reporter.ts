@@ -1,5 +1,5 @@
-import { type Clock, CONFIG_ENTRY_KINDS, type Metrics, type Timer } from '@lictor/protocol';
-import { isServerMember } from '@lictor/protocol/internal';
+import type { Clock, Metrics, Timer } from '@lictor/base';
+import { CONFIG_ENTRY_KINDS, isServerMember } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { countUsage } from '../queries/usage.ts';
 import type { StateStore } from '../state/store.ts';

@@ -1,6 +1,5 @@
-import { parseCertificate } from '@lictor/pki';
-import { colonHex } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol';
+import { colonHex, parseCertificate } from '@lictor/pki/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_SET_CONFIG, CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';
 import { readCaConfig } from './roots.ts';

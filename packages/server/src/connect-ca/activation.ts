@@ -1,5 +1,6 @@
-import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki';
-import { type CaRoot, LictorError } from '@lictor/protocol';
+import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
+import { type CaRoot, LictorError } from '@lictor/protocol/internal';
+import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import {
   CA_SET_CONFIG,
   CA_SET_ROOTS_AND_CONFIG,
@@ -9,12 +10,11 @@ import {
   type SetConfigBody,
   type SetRootsAndConfigBody,
 } from '../fsm/commands/connect-ca.ts';
-import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
-import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rotateRoots, withNewline } from './roots.ts';
 import { withCrossSigned, withSigningCert } from './chain.ts';
 import { fromPkiError } from './errors.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import type { CaProviders } from './providers.ts';
+import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rotateRoots, withNewline } from './roots.ts';
 import { checkSettingsApply } from './unused-settings.ts';
 
 /** The CA that signs leaves. It is replaced as a whole, so that a leaf never gets the chain of another root. */

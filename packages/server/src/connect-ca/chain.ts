@@ -1,5 +1,4 @@
-import { type ParsedCertificate, parseCertificate } from '@lictor/pki';
-import { colonHex } from '@lictor/pki/internal';
+import { colonHex, parseCertificate, type ParsedCertificate } from '@lictor/pki/internal';
 import type { CaRootFields } from '../fsm/commands/connect-ca.ts';
 import { isSameCertificate, withNewline } from './roots.ts';
 

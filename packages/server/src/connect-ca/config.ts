@@ -1,6 +1,6 @@
+import { type Random, randomUuid } from '@lictor/base';
 import { BUILTIN_PROVIDER, COMMON_CA_CONFIG_KEYS } from '@lictor/pki/internal';
-import { type CaConfigurationRequest, LictorError, type Random, randomUuid } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { type CaConfigurationRequest, foldKey, LictorError } from '@lictor/protocol/internal';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 
 /** The lifetimes that a new Consul cluster has. */

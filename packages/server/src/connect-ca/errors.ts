@@ -1,5 +1,5 @@
-import { PkiError, type PkiErrorCode } from '@lictor/pki';
-import { type ErrorCode, LictorError } from '@lictor/protocol';
+import { PkiError, type PkiErrorCode } from '@lictor/pki/internal';
+import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 
 const CODES: Readonly<Partial<Record<PkiErrorCode, ErrorCode>>> = {
   'invalid-csr': 'invalid-argument',

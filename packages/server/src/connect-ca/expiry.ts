@@ -1,5 +1,5 @@
+import { parseCertificate } from '@lictor/pki/internal';
 import { type CertificateLife, expiresSoon, secondsLeft } from '@lictor/protocol/internal';
-import { parseCertificate } from '@lictor/pki';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import type { CaRootFields } from '../fsm/commands/connect-ca.ts';
 import { signingIntermediateOf } from './chain.ts';

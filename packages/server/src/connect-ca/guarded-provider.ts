@@ -1,4 +1,4 @@
-import { hideInText, messageOf, toError } from '@lictor/base';
+import { type Clock, hideInText, type Logger, messageOf, toError } from '@lictor/base';
 import {
   type CaProvider,
   type CaProviderOptions,
@@ -6,8 +6,8 @@ import {
   type LeafSigningRequest,
   type ParsedCertificate,
   PkiError,
-} from '@lictor/pki';
-import { type Clock, formatDuration, LictorError, type Logger } from '@lictor/protocol';
+} from '@lictor/pki/internal';
+import { formatDuration, LictorError } from '@lictor/protocol/internal';
 import { secretValuesOf } from './secrets.ts';
 
 /** The time limit of one call for a provider without `callTimeoutMs`. */

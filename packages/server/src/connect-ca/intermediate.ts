@@ -1,4 +1,4 @@
-import { parseCertificate } from '@lictor/pki';
+import { parseCertificate } from '@lictor/pki/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import type { ActiveCa } from './activation.ts';
 import { signingIntermediateOf, withSigningCert } from './chain.ts';

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { createCsr, generatePrivateKey, parseCertificate } from '@lictor/pki';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { createCsr, generatePrivateKey, parseCertificate } from '@lictor/pki/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { caRequest, useTestCa } from './testing/harness.ts';
 

@@ -1,24 +1,23 @@
-import { requireAccess } from '@lictor/mesh/internal';
+import { type Authorizer, requireAccess } from '@lictor/mesh/internal';
 import {
   type CertificateRequest,
   type CsrAllowance,
+  formatSerial,
   formatSpiffeId,
-  verifyCsr,
   parseCertificate,
   type ParsedCertificate,
   PkiError,
   type SpiffeId,
-} from '@lictor/pki';
-import { formatSerial } from '@lictor/pki/internal';
-import { type IssuedCert, LictorError } from '@lictor/protocol';
+  verifyCsr,
+} from '@lictor/pki/internal';
+import { type IssuedCert, LictorError } from '@lictor/protocol/internal';
+import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
-import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { hasOtherIssuer, keyIdOf, withSigningCert } from './chain.ts';
 import { isFromFuture, latestLifeOf } from './expiry.ts';
 import { keepRootUntil } from './pruning.ts';
 import { rfc3339, withNewline } from './roots.ts';
-import type { Authorizer } from '@lictor/mesh';
 
 /** A signed leaf, and the index of the log entry that recorded it. */
 export interface IssuedLeaf {

@@ -1,5 +1,5 @@
 import { allowAll } from '@lictor/mesh/internal';
-import { parseCertificate } from '@lictor/pki';
+import { parseCertificate } from '@lictor/pki/internal';
 import { describe, expect, it } from 'vitest';
 import { CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';
 import { caProviderTable } from '../state/tables/connect-ca.ts';

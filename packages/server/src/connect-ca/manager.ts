@@ -1,14 +1,12 @@
-import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue, type Steps } from '@lictor/base';
+import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue, type Steps, type Timer } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Authorizer } from '@lictor/mesh';
-import type { IngressPlace } from '@lictor/mesh/internal';
-import { type LeafSigningRequest, parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki';
-import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
-import { type CaConfiguration, type CaConfigurationRequest, LictorError, type Timer } from '@lictor/protocol';
+import type { Authorizer, IngressPlace } from '@lictor/mesh/internal';
+import { BUILTIN_PROVIDER, type LeafSigningRequest, parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki/internal';
+import { type CaConfiguration, type CaConfigurationRequest, LictorError } from '@lictor/protocol/internal';
+import { noLeader } from '../consensus/errors.ts';
+import type { LeaderTask } from '../consensus/leader-task.ts';
 import { sameContent } from '../fsm/catalog/same-content.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
-import type { LeaderTask } from '../consensus/leader-task.ts';
-import { noLeader } from '../consensus/errors.ts';
 import { dnsNamesOf } from '../queries/edge-gateways.ts';
 import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
 import { bootstrapCaConfig } from './config.ts';
@@ -24,12 +22,12 @@ import {
   rootRenewalAtMs,
   setExpiryGauges,
 } from './expiry.ts';
+import type { GuardedProvider } from './guarded-provider.ts';
 import { renewIntermediateIfDue, storeSigningCert } from './intermediate.ts';
+import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
+import { CaProviders, type CaProvidersDeps } from './providers.ts';
 import { keepRootUntil, pruneCaRoots } from './pruning.ts';
 import { isSameCertificate, readActiveRoot, readCaConfig } from './roots.ts';
-import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
-import type { GuardedProvider } from './guarded-provider.ts';
-import { CaProviders, type CaProvidersDeps } from './providers.ts';
 import { hideCaSecrets, restoreCaSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 

@@ -1,6 +1,5 @@
-import { createCsr, generatePrivateKey, TrustBundle, verifyPeer } from '@lictor/pki';
-import { splitPemBundle } from '@lictor/pki/internal';
-import type { CaRoots } from '@lictor/protocol';
+import { createCsr, generatePrivateKey, splitPemBundle, TrustBundle, verifyPeer } from '@lictor/pki/internal';
+import type { CaRoots } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createTestServer, type TestServer } from '../testing/server.ts';
 import { caRequest } from './testing/harness.ts';

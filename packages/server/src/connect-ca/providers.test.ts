@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
+import { FakeClock } from '@lictor/base/testing';
 import { allowAll } from '@lictor/mesh/internal';
-import { type CaProvider, createCsr, generatePrivateKey, type LeafSigningRequest } from '@lictor/pki';
-import { type CaConfigurationRequest, LictorError } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { type CaProvider, createCsr, generatePrivateKey, type LeafSigningRequest } from '@lictor/pki/internal';
+import { type CaConfigurationRequest, LictorError } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';
 import { createTestServer } from '../testing/server.ts';

@@ -1,7 +1,15 @@
+import type { Random } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { BuiltinCaProvider, type BuiltinCaRecord, type BuiltinCaStore, type CaProviderFactory, createCaProvider } from '@lictor/pki';
-import { BUILTIN_PROVIDER } from '@lictor/pki/internal';
-import { LictorError, type Random, Secret } from '@lictor/protocol';
+import {
+  BUILTIN_PROVIDER,
+  BuiltinCaProvider,
+  type BuiltinCaRecord,
+  type BuiltinCaStore,
+  type CaProviderFactory,
+  createCaProvider,
+} from '@lictor/pki/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
+import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import {
   CA_DELETE_PROVIDER_RECORD,
   CA_NEXT_SERIAL,
@@ -10,7 +18,6 @@ import {
   type ProviderRecordId,
 } from '../fsm/commands/connect-ca.ts';
 import { caProviderTable } from '../state/tables/connect-ca.ts';
-import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { GuardedProvider } from './guarded-provider.ts';
 import type { SecretKeys } from './secrets.ts';
 

@@ -1,5 +1,5 @@
-import { parseCertificate } from '@lictor/pki';
-import type { CaRoot } from '@lictor/protocol';
+import { parseCertificate } from '@lictor/pki/internal';
+import type { CaRoot } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_KEEP_ROOT, type CaRootFields, type KeepRootBody, leavesExpireAtMs } from '../fsm/commands/connect-ca.ts';
 import { hasFeature } from '../fsm/features.ts';

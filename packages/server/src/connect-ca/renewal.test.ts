@@ -1,6 +1,5 @@
 import { allowAll } from '@lictor/mesh/internal';
-import { parseCertificate, splitPemBundle } from '@lictor/pki';
-import { colonHex } from '@lictor/pki/internal';
+import { colonHex, parseCertificate, splitPemBundle } from '@lictor/pki/internal';
 import { createTestCa } from '@lictor/pki/testing';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_KEEP_ROOT, CA_SET_ROOTS } from '../fsm/commands/connect-ca.ts';

@@ -1,5 +1,5 @@
 import { createTestCa, TEST_CLUSTER_ID } from '@lictor/pki/testing';
-import type { CaRoot } from '@lictor/protocol';
+import type { CaRoot } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { CaRootFields } from '../fsm/commands/connect-ca.ts';
 import { pruneRoots } from './pruning.ts';

@@ -1,11 +1,10 @@
-import { parseCertificate } from '@lictor/pki';
-import { certificateFingerprint, colonHex, keyInfo } from '@lictor/pki/internal';
-import type { CaConfiguration, CaRoot } from '@lictor/protocol';
 import { createPublicKey } from 'node:crypto';
+import { certificateFingerprint, colonHex, keyInfo, parseCertificate } from '@lictor/pki/internal';
+import type { CaConfiguration, CaRoot } from '@lictor/protocol/internal';
+import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_SET_ROOTS, type CaRootFields, caRootsIndex, type SetRootsBody } from '../fsm/commands/connect-ca.ts';
 import { CA_CONFIG_KEY, caConfigTable, caRootsTable } from '../state/tables/connect-ca.ts';
 import type { StateReader } from '../state/types.ts';
-import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 
 const PRETTY_NAMES: ReadonlyMap<string, string> = new Map([
   ['consul', 'Consul'],

@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { RawCaConfig } from '@lictor/pki';
-import { COMMON_CA_CONFIG_KEYS } from '@lictor/pki/internal';
+import { COMMON_CA_CONFIG_KEYS, type RawCaConfig } from '@lictor/pki/internal';
 import { foldKey } from '@lictor/protocol/internal';
 
 /** A provider's `secretConfigKeys`. Undefined means that they are unknown, so that every key but the common ones counts as secret. */

@@ -1,5 +1,5 @@
-import { TokenBucket } from '@lictor/base';
-import { type Clock, LictorError, sleep, type Timer } from '@lictor/protocol';
+import { type Clock, sleep, type Timer, TokenBucket } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** Requests that arrive together are spread over up to this time. Those that would have to wait longer are refused, as in Consul. */
 export const MAX_WAIT_MS = 500;

@@ -1,4 +1,4 @@
-import { generatePrivateKey } from '@lictor/pki';
+import { generatePrivateKey } from '@lictor/pki/internal';
 import { beforeEach, expect, it } from 'vitest';
 import { caRequest, useTestCa } from './testing/harness.ts';
 

@@ -1,8 +1,6 @@
 import { createPublicKey } from 'node:crypto';
-import { parseCertificate, parseCommonCaConfig, type RawCaConfig } from '@lictor/pki';
-import { COMMON_CA_CONFIG_KEYS, keyInfo } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { COMMON_CA_CONFIG_KEYS, keyInfo, parseCertificate, parseCommonCaConfig, type RawCaConfig } from '@lictor/pki/internal';
+import { foldKey, LictorError } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 import { isSameCertificate, readActiveRoot, readCaConfig } from './roots.ts';

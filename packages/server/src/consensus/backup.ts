@@ -1,6 +1,5 @@
-import type { Steps } from '@lictor/base';
+import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
 import { createMeta, packArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
 import { BUFFERED_STATE_BYTES } from '../fsm/snapshot/format.ts';
 import { encodeSnapshot } from '../fsm/snapshot/index.ts';

@@ -1,4 +1,4 @@
-import { RaftError } from '@lictor/raft';
+import { RaftError } from '@lictor/raft/internal';
 
 /**
  * The errors of the system that can end while the process runs. LevelDB reports only their texts, which differ between glibc, musl and macOS, and

@@ -1,6 +1,5 @@
-import { LictorError } from '@lictor/protocol';
-import { describeDiskFault } from '@lictor/protocol/internal';
-import { RaftError, type RaftErrorCode } from '@lictor/raft';
+import { describeDiskFault, LictorError } from '@lictor/protocol/internal';
+import { RaftError, type RaftErrorCode } from '@lictor/raft/internal';
 
 const CODES: Readonly<Record<RaftErrorCode, ConstructorParameters<typeof LictorError>[0]>> = {
   'not-leader': 'no-leader',

@@ -1,9 +1,8 @@
-import { randomInteger } from '@lictor/base';
-import { LictorError, type Random } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Random, randomInteger, seededRandom } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';

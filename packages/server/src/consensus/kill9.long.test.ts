@@ -1,7 +1,7 @@
-import { seededRandom } from '@lictor/protocol/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { seededRandom } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { killRound } from '../testing/kill9.ts';
 

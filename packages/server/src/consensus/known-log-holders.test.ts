@@ -1,9 +1,9 @@
-import { silentLogger } from '@lictor/protocol';
-import { MemoryLogger } from '@lictor/protocol/testing';
-import { systemFiles } from '@lictor/raft';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { silentLogger } from '@lictor/base';
+import { MemoryLogger } from '@lictor/base/testing';
+import { systemFiles } from '@lictor/raft/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { KnownLogHolders } from './known-log-holders.ts';
 

@@ -1,5 +1,6 @@
-import { LictorError, type Logger } from '@lictor/protocol';
-import type { SnapshotFiles } from '@lictor/raft';
+import type { Logger } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import { readSmallFile, writeSmallFile } from './small-files.ts';
 
 const FILE = 'participants.json';

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Timer } from '@lictor/base';
 import type { StateReader } from '../state/types.ts';
 import type { Applied } from './types.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@lictor/raft';
+import type { NodeStatus } from '@lictor/raft/internal';
 
 /**
  * Tracks the leader for the rest of the server. It follows Raft's status, except that this server counts as leader only once it has applied

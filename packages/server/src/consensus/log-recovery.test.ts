@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RaftError } from '@lictor/raft';
+import { RaftError } from '@lictor/raft/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { advanceUntil, createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';

@@ -1,7 +1,6 @@
-import { type Backoff, longestBackoffMs, toError } from '@lictor/base';
-import { type Clock, formatDuration, LictorError, type Logger, type Metrics, sleep } from '@lictor/protocol';
-import { describeDiskFault } from '@lictor/protocol/internal';
-import type { SnapshotFiles } from '@lictor/raft';
+import { type Backoff, type Clock, type Logger, longestBackoffMs, type Metrics, sleep, toError } from '@lictor/base';
+import { describeDiskFault, formatDuration, LictorError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import { diskFaultOf, isLackOfRoom } from './disk-fault.ts';
 
 export interface LogRecoveryDeps {

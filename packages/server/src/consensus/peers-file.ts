@@ -1,7 +1,15 @@
-import { decode, DecodeError, InputError, LictorError, schema } from '@lictor/protocol';
-import { joinInputErrors, locateFaults, parseInputJson } from '@lictor/protocol/internal';
-import { EMPTY_MEMBERSHIP, type Membership, systemFiles } from '@lictor/raft';
 import { join } from 'node:path';
+import {
+  InputError,
+  decode,
+  DecodeError,
+  joinInputErrors,
+  LictorError,
+  locateFaults,
+  parseInputJson,
+  schema,
+} from '@lictor/protocol/internal';
+import { EMPTY_MEMBERSHIP, type Membership, systemFiles } from '@lictor/raft/internal';
 import { writeSmallFile } from './small-files.ts';
 
 /** An operator's file that `recoverPeers` applies at the next start, and then renames. */

@@ -1,46 +1,35 @@
-import type { Parts } from '@lictor/base';
-import {
-  type Clock,
-  LictorError,
-  type Logger,
-  type Metrics,
-  type RaftStats,
-  type RaftTiming,
-  type Random,
-  randomUuid,
-  sleep,
-} from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
+import { type Clock, type Logger, type Metrics, type Parts, type Random, randomUuid, sleep } from '@lictor/base';
+import { LictorError, type RaftConfiguration, type RaftStats, type RaftTiming } from '@lictor/protocol/internal';
 import {
   DEFAULT_LIMITS,
   DEFAULT_NODE_LIMITS,
   EMPTY_MEMBERSHIP,
+  isSoleVoter,
   type NodeOptions,
   RaftError,
   type RaftErrorCode,
   RaftNode,
   type Transport,
-} from '@lictor/raft';
-import { isSoleVoter } from '@lictor/raft/internal';
+} from '@lictor/raft/internal';
 import { encodeCommand } from '../fsm/codec.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';
 import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
-import type { Applied, Consensus, ResourceGuard } from './types.ts';
 import { diskFaultOf } from './disk-fault.ts';
 import { fromRaft, noLeader, translateErrors } from './errors.ts';
+import { KnownLogHolders } from './known-log-holders.ts';
+import { Leadership } from './leadership.ts';
 import { FATAL, LogRecovery } from './log-recovery.ts';
 import { IDENTITY_FILE, RaftDirectory } from './raft-directory.ts';
-import { Leadership } from './leadership.ts';
-import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
-import { KnownLogHolders } from './known-log-holders.ts';
 import { recoverPeers } from './recover-peers.ts';
 import { LastSeen } from './recovery/last-seen.ts';
 import { restoreThroughLog } from './restore.ts';
+import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
 import { configurationOf, statsOf } from './status.ts';
-import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
 import { StorageWatch } from './storage-watch.ts';
+import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
+import type { Applied, Consensus, ResourceGuard } from './types.ts';
 
 /** The settings that decide when a snapshot is taken and how much of the log is kept. */
 export interface SnapshotLimits {

@@ -1,5 +1,5 @@
-import { LictorError } from '@lictor/protocol';
-import type { SnapshotFiles } from '@lictor/raft';
+import { LictorError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import { readSmallFile, writeSmallFile } from './small-files.ts';
 
 /** Which cluster and which node the log in a data directory belongs to. */

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { LictorError, type Logger } from '@lictor/protocol';
-import type { LogStore, SnapshotStore } from '@lictor/raft';
+import type { Logger } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
+import type { LogStore, SnapshotStore } from '@lictor/raft/internal';
+import { parsePeers, PEERS_FILE } from './peers-file.ts';
 import type { Identity, RaftDirectory } from './raft-directory.ts';
 import type { RaftStateMachine } from './state-machine.ts';
-import { parsePeers, PEERS_FILE } from './peers-file.ts';
 
 const DONE = `${PEERS_FILE}.applied`;
 

@@ -1,6 +1,6 @@
-import { partsOf, type Parts } from '@lictor/base';
+import { type Clock, type Parts, partsOf, type Random, randomUuid } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError, type Random, randomUuid } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import {
   checksumOfChunks,
   MAX_CHUNK_BYTES,

@@ -1,6 +1,5 @@
-import { LictorError } from '@lictor/protocol';
-import { decodeText, TextEncodingError } from '@lictor/protocol/internal';
-import type { SnapshotFiles } from '@lictor/raft';
+import { decodeText, LictorError, TextEncodingError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 
 const MAX_BYTES = 1024 * 1024;
 

@@ -1,7 +1,7 @@
-import type { Entry } from '@lictor/raft';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
 import { crc32 } from 'node:zlib';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { Entry } from '@lictor/raft/internal';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../fsm/codec.ts';
 import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';

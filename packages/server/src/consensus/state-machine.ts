@@ -1,11 +1,12 @@
+import { type Clock, type Metrics, silentMetrics } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError, type Metrics, silentMetrics } from '@lictor/protocol';
-import type { Entry, StateMachine } from '@lictor/raft';
+import { LictorError } from '@lictor/protocol/internal';
+import type { Entry, StateMachine } from '@lictor/raft/internal';
 import { commandPrefix, decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
 import { checksumOfChunks, collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
-import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
+import type { Fsm, Outcome } from '../fsm/fsm.ts';
 import { decodeChunks, type DecodedSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
 import { UnknownToThisVersion } from '../fsm/types.ts';
 import type { StateStore } from '../state/store.ts';

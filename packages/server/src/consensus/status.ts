@@ -1,6 +1,5 @@
-import type { RaftStats } from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
-import { isVoter, membersOf, type NodeStatus } from '@lictor/raft';
+import type { RaftConfiguration, RaftStats } from '@lictor/protocol/internal';
+import { isVoter, membersOf, type NodeStatus } from '@lictor/raft/internal';
 
 const NO_STATS: Omit<RaftStats, 'id'> = {
   state: 'Follower',

@@ -1,6 +1,5 @@
-import { toError } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
-import type { LogStore, SnapshotStore } from '@lictor/raft';
+import { type Clock, toError } from '@lictor/base';
+import type { LogStore, SnapshotStore } from '@lictor/raft/internal';
 import { diskFaultOf } from './disk-fault.ts';
 import type { RaftStorage } from './storage.ts';
 

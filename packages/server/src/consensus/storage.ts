@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { LictorError, type Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import {
   DiskLogStore,
   FileSnapshotStore,
@@ -11,7 +12,7 @@ import {
   type SnapshotStore,
   systemFiles,
   type TornWrite,
-} from '@lictor/raft';
+} from '@lictor/raft/internal';
 
 /** Where a server stores its log, snapshots and small files. Tests pass a storage with faults. */
 export interface RaftStorage {

@@ -1,6 +1,5 @@
 import type { Parts } from '@lictor/base';
-import type { RaftStats } from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
+import type { RaftConfiguration, RaftStats } from '@lictor/protocol/internal';
 import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
 import type { Command } from '../fsm/types.ts';
 

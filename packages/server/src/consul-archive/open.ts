@@ -1,6 +1,5 @@
-import type { Parts } from '@lictor/base';
+import type { Clock, Parts, Random } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Clock, Random } from '@lictor/protocol';
 import { consumeArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
 import { type DecodedSnapshot, encodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { StateReader } from '../state/types.ts';

@@ -1,9 +1,9 @@
 import { type Parts, sameValue } from '@lictor/base';
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { type DecodedSnapshot, decodeStream } from '../fsm/snapshot/index.ts';
 import { StateStore } from '../state/store.ts';
-import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
+import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import { autopilotTable } from '../state/tables/autopilot.ts';
 import { checksTable } from '../state/tables/checks.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
@@ -17,7 +17,7 @@ import { servicesTable } from '../state/tables/services.ts';
 import { sessionsTable } from '../state/tables/sessions.ts';
 import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
 import type { Table } from '../state/types.ts';
-import { type OpenDeps, openArchive } from './open.ts';
+import { openArchive, type OpenDeps } from './open.ts';
 
 /** What a restore would do to one kind of thing. It has names, and no values, which may be secrets. */
 export interface PlannedChanges {

@@ -1,7 +1,6 @@
 import { runToEnd } from '@lictor/base';
-import { encodeConfigEntry } from '@lictor/mesh';
-import { schema } from '@lictor/protocol';
-import { jsonInteger } from '@lictor/protocol/internal';
+import { encodeConfigEntry } from '@lictor/mesh/internal';
+import { jsonInteger, schema } from '@lictor/protocol/internal';
 import { RECORD_TYPES } from '../fsm/snapshot/format.ts';
 import { decodeStream } from '../fsm/snapshot/index.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { GatewayClient } from './gateway-client.ts';
 

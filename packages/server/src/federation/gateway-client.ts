@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError } from '@lictor/protocol';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import type { ServerRpcClient } from '../server-rpc/index.ts';
 import type { FederatedServer } from './types.ts';
 

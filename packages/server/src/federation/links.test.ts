@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RpcListener } from '../server-rpc/index.ts';
 import { RpcTls } from '../tls/index.ts';

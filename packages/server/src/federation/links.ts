@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { isObject, parseHostPort } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import {
   AGENT_CALLS,

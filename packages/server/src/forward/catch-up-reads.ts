@@ -1,5 +1,13 @@
-import { type CallOptions, type Clock, LictorError, type Metrics, type Random } from '@lictor/protocol';
-import { mayRepeat, pauseBeforeRetry, type ReadReply, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import type { Clock, Metrics, Random } from '@lictor/base';
+import {
+  type CallOptions,
+  LictorError,
+  mayRepeat,
+  pauseBeforeRetry,
+  type ReadReply,
+  RetryBudget,
+  type RetryBudgetOptions,
+} from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 
 export interface CatchUpReadsDeps {

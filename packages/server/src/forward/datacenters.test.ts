@@ -1,5 +1,6 @@
-import { type CallOptions, LictorError } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { DatacenterCalls, datacentersByDistance, singleDatacenterDirectory, type WanServer } from './datacenters.ts';
 

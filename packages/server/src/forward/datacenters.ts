@@ -1,6 +1,15 @@
-import { randomInteger } from '@lictor/base';
-import { type CallOptions, type Clock, type Coordinate, LictorError, type Random, type RpcMethod, sleep } from '@lictor/protocol';
-import { isRetryLater, mayRepeat, METHODS, RetryBudget, type RetryBudgetOptions } from '@lictor/protocol/internal';
+import { type Clock, type Random, randomInteger, sleep } from '@lictor/base';
+import {
+  type CallOptions,
+  type Coordinate,
+  isRetryLater,
+  LictorError,
+  mayRepeat,
+  METHODS,
+  RetryBudget,
+  type RetryBudgetOptions,
+  type RpcMethod,
+} from '@lictor/protocol/internal';
 
 /** A server of any datacenter, as the WAN gossip pool knows it. */
 export interface WanServer {

@@ -1,6 +1,6 @@
-import { type CallOptions, LictorError, type ServerRpc, silentLogger, silentMetrics, sleep } from '@lictor/protocol';
-import { retryLater } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics, sleep } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { type CallOptions, LictorError, retryLater, type ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createScriptedConsensus, type ScriptedConsensus } from '../testing/consensus.ts';
 import { Forwarder } from './forwarder.ts';

@@ -1,31 +1,26 @@
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import { isTokenNotFound } from '@lictor/mesh/internal';
 import {
   type CallOptions,
-  type Clock,
-  LictorError,
-  type Logger,
-  type Metrics,
-  type Random,
-  type RpcMethod,
-  type RpcReply,
-  type RpcRequest,
-  type ServerRpc,
-} from '@lictor/protocol';
-import {
   isRetryLater,
+  LictorError,
   mayRepeat,
   METHODS,
   pauseAfterRefusalsMs,
   pauseBeforeRetry,
   RetryBudget,
   type RetryBudgetOptions,
+  type RpcMethod,
+  type RpcReply,
+  type RpcRequest,
   rulesOf,
+  type ServerRpc,
 } from '@lictor/protocol/internal';
+import { logFailed, noLeader } from '../consensus/errors.ts';
+import { isRecentEnough } from '../consensus/staleness.ts';
 import type { Consensus } from '../consensus/types.ts';
 import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
-import { logFailed, noLeader } from '../consensus/errors.ts';
-import { isRecentEnough } from '../consensus/staleness.ts';
 
 /** Calls to another server. */
 export interface RemoteCalls {

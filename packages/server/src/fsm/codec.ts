@@ -1,5 +1,5 @@
 import { hasAt, isObject } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack, encodeMsgpackTemporarily } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
 import { RESTORE_CHUNK } from './commands/restore.ts';

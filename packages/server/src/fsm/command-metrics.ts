@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
 
 interface CommandMetric {
   readonly name: string;

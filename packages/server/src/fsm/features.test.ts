@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { node, nodeService } from '@lictor/protocol/internal';
+import { node, nodeService, schema } from '@lictor/protocol/internal';
 import { expect, it } from 'vitest';
 import { FEATURE_LEVEL } from './features.ts';
 

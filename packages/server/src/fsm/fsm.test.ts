@@ -1,16 +1,16 @@
+import { silentMetrics } from '@lictor/base';
+import { MemoryLogger } from '@lictor/base/testing';
 import fc from 'fast-check';
-import { MemoryLogger } from '@lictor/protocol/testing';
-import { silentMetrics } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
 import { StateStore } from '../state/store.ts';
 import { kvTable } from '../state/tables/kv.ts';
+import type { StateTxn } from '../state/types.ts';
 import { createTestStore } from '../testing/index.ts';
 import { encodeCommand } from './codec.ts';
 import { COMMAND_HANDLERS } from './commands/index.ts';
 import { Fsm } from './fsm.ts';
 import { encodeSnapshot } from './snapshot/index.ts';
 import { CommandFailure, type CommandHandlers, Rollback } from './types.ts';
-import type { StateTxn } from '../state/types.ts';
 
 const ROW = { Key: 'a', Value: Buffer.alloc(0), Flags: 0, LockIndex: 0, Session: '', CreateIndex: 0, ModifyIndex: 0 };
 

@@ -1,5 +1,5 @@
-import type { Clock, Logger, Metrics } from '@lictor/protocol';
-import { LictorError } from '@lictor/protocol';
+import type { Clock, Logger, Metrics } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { StateStore } from '../state/store.ts';
 import { decodeCommand } from './codec.ts';
 import { COMMAND_METRICS } from './command-metrics.ts';

@@ -1,4 +1,4 @@
-import type { HealthCheck, Session } from '@lictor/protocol';
+import type { HealthCheck, Session } from '@lictor/protocol/internal';
 import { checksTable, sessionChecksKey } from '../state/tables/checks.ts';
 import { compositeKey, rowKey } from '../state/tables/keys.ts';
 import { kvTable } from '../state/tables/kv.ts';

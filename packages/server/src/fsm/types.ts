@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { StateTxn } from '../state/types.ts';
 
 /**

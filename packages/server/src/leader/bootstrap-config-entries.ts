@@ -1,5 +1,6 @@
-import { parseConfigEntry } from '@lictor/mesh';
-import { type ConfigEntry, LictorError, type Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import { type ConfigEntry, LictorError } from '@lictor/protocol/internal';
 import { CONFIG_ENTRY_APPLY, type ConfigEntryApplyBody } from '../fsm/commands/config-entry.ts';
 import { currentNameRule } from '../fsm/config-entries/name-rule.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';

@@ -1,8 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decode } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import { decode, intentionRequest } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FEATURE_LEVEL, featureLevelOf } from '../fsm/features.ts';

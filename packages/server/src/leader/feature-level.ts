@@ -1,10 +1,11 @@
-import { type Clock, LictorError, type Logger, type Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
+import type { LeaderTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import { FEATURE_LEVEL_RAISE, type RaiseFeatureLevelBody } from '../fsm/commands/feature-level.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
-import type { LeaderTask } from '../consensus/leader-task.ts';
 
 /** The time between two checks. They are needed besides the directory's notifications, which do not cover changes of Raft's membership. */
 const CHECK_INTERVAL_MS = 10_000;

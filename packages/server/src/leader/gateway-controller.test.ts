@@ -1,9 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { runToEnd } from '@lictor/base';
-import { parseConfigEntry } from '@lictor/mesh';
-import { reconcileGateways } from '@lictor/mesh/internal';
-import { silentLogger } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { runToEnd, silentLogger } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { parseConfigEntry, reconcileGateways } from '@lictor/mesh/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
 import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';

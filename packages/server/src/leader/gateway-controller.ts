@@ -1,6 +1,7 @@
+import type { Timer } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type GatewayWrite, reconcileGateways } from '@lictor/mesh/internal';
-import { LictorError, type Timer } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/gateway-status.ts';
 import { hasFeature } from '../fsm/features.ts';

@@ -1,11 +1,12 @@
-import { LictorError, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
+import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { sessionsTable } from '../state/tables/sessions.ts';
 import { createScriptedConsensus } from '../testing/consensus.ts';
 import { createTestStore } from '../testing/index.ts';
 import { runWhileLeading } from './run-while-leading.ts';
-import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { SessionTtl } from './session-ttl.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 

@@ -1,18 +1,15 @@
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { IngressPlace } from '@lictor/mesh/internal';
-import type { CaProviderFactory } from '@lictor/pki';
-import type {
-  AutopilotFields,
-  CaConfigurationRequest,
-  Clock,
-  Logger,
-  Metrics,
-  RaftTiming,
-  Random,
-  RpcReply,
-  Secret,
-  ServerRpc,
-} from '@lictor/protocol';
-import { LictorError } from '@lictor/protocol';
+import type { CaProviderFactory } from '@lictor/pki/internal';
+import {
+  type AutopilotFields,
+  type CaConfigurationRequest,
+  LictorError,
+  type RaftTiming,
+  type RpcReply,
+  type Secret,
+  type ServerRpc,
+} from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { AclLeader } from '../acl/leader.ts';
 import { type Autopilot, createAutopilot } from '../autopilot/autopilot.ts';
@@ -20,15 +17,15 @@ import type { ProbeTarget } from '../autopilot/probes.ts';
 import type { MemberPool, ServerDirectory } from '../cluster/directory.ts';
 import { ConnectCa } from '../connect-ca/manager.ts';
 import { createBackup } from '../consensus/backup.ts';
-import { abandonEarlierRestore } from '../consensus/restore.ts';
 import { type LeaderTaskDeps, RetriedTask } from '../consensus/leader-task.ts';
+import { abandonEarlierRestore } from '../consensus/restore.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { DialPeer } from '../peering/context.ts';
 import { PeeringManager } from '../peering/manager.ts';
+import { type ConfigReplication, createConfigReplication } from '../replication/config-entries/replicator.ts';
 import { SnapshotSchedule } from '../snapshot-schedule/schedule.ts';
 import type { SnapshotPlan } from '../snapshot-schedule/types.ts';
-import { type ConfigReplication, createConfigReplication } from '../replication/config-entries/replicator.ts';
 import type { StateStore } from '../state/store.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { CoordinateBatch } from './coordinate-batch.ts';

@@ -1,6 +1,14 @@
 import { sameValue } from '@lictor/base';
-import type { HealthCheck, Member, Node, NodeService } from '@lictor/protocol';
-import { describeDiskFault, hostOfMember, isServerMember, portOfMember } from '@lictor/protocol/internal';
+import {
+  describeDiskFault,
+  type HealthCheck,
+  hostOfMember,
+  isServerMember,
+  type Member,
+  type Node,
+  type NodeService,
+  portOfMember,
+} from '@lictor/protocol/internal';
 import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type DeregisterBody, type RegisterBody } from '../fsm/commands/catalog.ts';

@@ -1,6 +1,7 @@
-import { parseConfigEntry } from '@lictor/mesh';
-import { type Member, silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import type { Member } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
 import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';

@@ -1,11 +1,11 @@
-import { type Backoff, longestBackoffMs } from '@lictor/base';
-import type { Clock, Logger, Member, Metrics, Timer } from '@lictor/protocol';
+import { type Backoff, type Clock, type Logger, longestBackoffMs, type Metrics, type Timer } from '@lictor/base';
+import type { Member } from '@lictor/protocol/internal';
 import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { MemberPool } from '../cluster/directory.ts';
-import type { StateReader } from '../state/types.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../fsm/commands/catalog.ts';
 import { nodeKey } from '../state/tables/nodes.ts';
+import type { StateReader } from '../state/types.ts';
 import { correctionsFor, memberNodes } from './reconcile-catalog.ts';
 
 /** Consul's reconcile interval. */

@@ -1,5 +1,4 @@
-import type { HealthCheck, Member, NodeService } from '@lictor/protocol';
-import { portOfMember } from '@lictor/protocol/internal';
+import { type HealthCheck, type Member, type NodeService, portOfMember } from '@lictor/protocol/internal';
 import { SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { NO_PROXY } from '../fsm/catalog/rows.ts';
 

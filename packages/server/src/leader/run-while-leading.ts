@@ -1,4 +1,5 @@
-import { LictorError, type Logger, type Metrics } from '@lictor/protocol';
+import type { Logger, Metrics } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 

@@ -1,5 +1,5 @@
-import { type Backoff, longestBackoffMs } from '@lictor/base';
-import { type Clock, type Logger, type Metrics, parseDuration, type Timer } from '@lictor/protocol';
+import { type Backoff, type Clock, type Logger, longestBackoffMs, type Metrics, type Timer } from '@lictor/base';
+import { parseDuration } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { SESSION_DESTROY } from '../fsm/commands/session.ts';
 import type { StateStore } from '../state/store.ts';

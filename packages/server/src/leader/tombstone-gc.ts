@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/base';
 import type { Consensus } from '../consensus/types.ts';
 import { TOMBSTONE_REAP } from '../fsm/commands/tombstone.ts';
 import type { StateStore } from '../state/store.ts';

@@ -1,6 +1,5 @@
 import { LATENCY_BINS, latencyQuantileMs } from '@lictor/mesh/internal';
-import { schema, type TrafficEdge } from '@lictor/protocol';
-import { edgeReport, type EdgeReport } from '@lictor/protocol/internal';
+import { edgeReport, type EdgeReport, schema, type TrafficEdge } from '@lictor/protocol/internal';
 import { Timeline } from './timeline.ts';
 import { HOUR_MS, hourBucket, minuteBucket, RETENTION_MS, type TrafficWindow } from './window.ts';
 

@@ -1,7 +1,6 @@
 import type { Steps } from '@lictor/base';
 import { edgeKey, isValidInstance, LATENCY_BINS, latencyQuantileMs } from '@lictor/mesh/internal';
-import type { InstanceTraffic, ObservedTraffic } from '@lictor/protocol';
-import { type EdgeReport, foldName } from '@lictor/protocol/internal';
+import { type EdgeReport, foldName, type InstanceTraffic, type ObservedTraffic } from '@lictor/protocol/internal';
 import { Timeline } from './timeline.ts';
 import { MINUTE_MS, minuteBucket } from './window.ts';
 

@@ -1,5 +1,5 @@
-import { type Clock, type Logger, schema, type Timer } from '@lictor/protocol';
-import { type TrafficReport, trafficReport } from '@lictor/protocol/internal';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import { schema, type TrafficReport, trafficReport } from '@lictor/protocol/internal';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import { trafficPage, type TrafficStore } from './store.ts';
 

@@ -1,7 +1,6 @@
 import type { Steps } from '@lictor/base';
 import { hiddenShare } from '@lictor/mesh/internal';
-import { LictorError, type ObservedTraffic, type TrafficEdge } from '@lictor/protocol';
-import { isSameName, type TrafficQuery } from '@lictor/protocol/internal';
+import { isSameName, LictorError, type ObservedTraffic, type TrafficEdge, type TrafficQuery } from '@lictor/protocol/internal';
 import { isHidden, type ReadContext } from '../queries/acl.ts';
 import type { InstanceEnds, Visibility } from './instance-counts.ts';
 import type { TrafficStore } from './store.ts';

@@ -1,8 +1,8 @@
+import { silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { allowAll } from '@lictor/mesh/internal';
-import { type EdgeReport, type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
+import { decode, type EdgeReport, type TrafficQuery, trafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { decode, silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
 import type { ServerMember } from '../cluster/directory.ts';
 import { createTestServer } from '../testing/server.ts';
 import { InstanceCounts } from './instance-counts.ts';

@@ -1,7 +1,6 @@
 import type { Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError, type ObservedTraffic } from '@lictor/protocol';
-import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
+import { LictorError, type ObservedTraffic, type TrafficQuery, type TrafficReport } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { TrafficOperations } from '../rpc/endpoints/traffic.ts';

@@ -1,6 +1,6 @@
+import type { Clock } from '@lictor/base';
 import { edgeKey } from '@lictor/mesh/internal';
-import { type Clock, schema } from '@lictor/protocol';
-import { foldName, type TrafficReport } from '@lictor/protocol/internal';
+import { foldName, schema, type TrafficReport } from '@lictor/protocol/internal';
 import { OrderedMap } from '../state/ordered-map.ts';
 import { edgeCopy, type EdgeFacts, EdgeHistory, factsOf } from './edge-history.ts';
 import { InstanceCounts } from './instance-counts.ts';

@@ -1,5 +1,4 @@
-import type { TapInstance, TapPage, TapRecord } from '@lictor/protocol';
-import { foldName, type TapReport } from '@lictor/protocol/internal';
+import { foldName, type TapInstance, type TapPage, type TapRecord, type TapReport } from '@lictor/protocol/internal';
 
 const MAX_RECORDS = 1000;
 const MAX_INSTANCES = 10_000;

@@ -1,7 +1,6 @@
+import { FakeClock } from '@lictor/base/testing';
 import { tapMarkOf } from '@lictor/mesh/internal';
-import type { TapFilter, TapInstance } from '@lictor/protocol';
-import { missedBetween, type TappedCall, type TapReport } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { missedBetween, type TapFilter, type TapInstance, type TappedCall, type TapReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { TapRegistry } from './taps.ts';
 

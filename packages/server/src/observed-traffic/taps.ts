@@ -1,7 +1,18 @@
-import { hashText } from '@lictor/base';
+import { type Clock, hashText, type Timer } from '@lictor/base';
 import { MAX_TAP_RATE, tapMarkOf } from '@lictor/mesh/internal';
-import { type CallOptions, type Clock, LictorError, type TapInstance, type TapPage, type Timer } from '@lictor/protocol';
-import { foldName, isSameName, type TapOrder, type TapQuery, type TapReport, type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  foldName,
+  isSameName,
+  LictorError,
+  type TapInstance,
+  type TapOrder,
+  type TapPage,
+  type TapQuery,
+  type TapReport,
+  type WaitLimits,
+  waitTimeMs,
+} from '@lictor/protocol/internal';
 import { noLeader } from '../consensus/errors.ts';
 import type { Consensus } from '../consensus/types.ts';
 import type { Indexed, TapOperations } from '../rpc/endpoints/tap.ts';

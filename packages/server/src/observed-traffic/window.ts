@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;

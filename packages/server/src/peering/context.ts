@@ -1,5 +1,6 @@
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type Clock, LictorError, type Logger, type Metrics, type Random } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { applyPeeringCommand, type PeeringBody, type PeeringCommand } from '../fsm/commands/peering.ts';
 import type { StateStore } from '../state/store.ts';

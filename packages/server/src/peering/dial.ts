@@ -1,5 +1,5 @@
 import { shuffled } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { addressesOfAcceptor, findMeshGateways, lanAddressOf, peersThroughGateways } from '../queries/peering-addresses.ts';
 import type { Acceptor, ClusterIdentity } from '../state/tables/peerings.ts';
 import type { PeeringContext } from './context.ts';

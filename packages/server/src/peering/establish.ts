@@ -1,6 +1,13 @@
+import { randomUuid, sleep } from '@lictor/base';
 import { validateNodeMeta } from '@lictor/mesh/internal';
-import { LictorError, type PeeringEstablishRequest, type PeeringTokenRequest, randomUuid, Secret, sleep } from '@lictor/protocol';
-import { isPeerName, peeringServerName } from '@lictor/protocol/internal';
+import {
+  isPeerName,
+  LictorError,
+  type PeeringEstablishRequest,
+  peeringServerName,
+  type PeeringTokenRequest,
+  Secret,
+} from '@lictor/protocol/internal';
 import { checkTrustDomainIsFree, findPeering } from '../fsm/commands/peering.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
@@ -18,7 +25,7 @@ import { commit, type PeeringContext, readOwnIdentity } from './context.ts';
 import { handshake } from './dial.ts';
 import { MAX_ADDRESSES } from './limits.ts';
 import type { PeeringMessage } from './messages.ts';
-import { encodePeeringToken, hashSecret, matchesHash, type PeeringToken, parsePeeringToken } from './token.ts';
+import { encodePeeringToken, hashSecret, matchesHash, parsePeeringToken, type PeeringToken } from './token.ts';
 import { areValidAddresses, isDialable, parseClusterIdentity, requireValid } from './validate.ts';
 
 /** The time limit of the secret exchange. It allows for an election in the peer, and for mesh gateways to learn the new route. */

@@ -1,7 +1,5 @@
-import { compileChain } from '@lictor/mesh';
-import { isHttpLike } from '@lictor/mesh/internal';
-import { type CheckServiceNode, LictorError } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { compileChain, isHttpLike } from '@lictor/mesh/internal';
+import { type CheckServiceNode, foldName, LictorError } from '@lictor/protocol/internal';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { isMeshName } from '../queries/exports.ts';

@@ -1,6 +1,6 @@
-import { sameValue } from '@lictor/base';
+import { sameValue, sleep } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type CheckServiceNode, sleep } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { exportedTo, findExports } from '../queries/exports.ts';
 import { findAnnouncedAddresses } from '../queries/peering-addresses.ts';

@@ -1,8 +1,8 @@
 import { promisify } from 'node:util';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestCa, type TestLeaf } from '@lictor/pki/testing';
 import { peeringServerName } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createGrpcDial, PEERING_GRPC } from './grpc.ts';
 

@@ -1,8 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
 import { Client } from '@grpc/grpc-js';
-import { formatSpiffeId, parseCertificate } from '@lictor/pki';
-import { Trust } from '@lictor/pki/internal';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { formatSpiffeId, parseCertificate, Trust } from '@lictor/pki/internal';
 import { peeringServerName } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import type { ClusterIdentity } from '../state/tables/peerings.ts';

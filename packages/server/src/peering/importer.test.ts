@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { assert } from '@lictor/protocol/internal';
+import { assert, decode } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import { applyPeeringCommand } from '../fsm/commands/peering.ts';
@@ -9,7 +8,7 @@ import { BATCH_SIZE, MAX_INSTANCES_PER_SERVICE, MAX_MESSAGE_BYTES, MAX_SERVICES,
 import type { PeeringMessage } from './messages.ts';
 import { PeeringStream } from './stream.ts';
 import { type TestPeer, TestPeers } from './testing/clusters.ts';
-import { type PeeringToken, parsePeeringToken } from './token.ts';
+import { parsePeeringToken, type PeeringToken } from './token.ts';
 
 let peers: TestPeers;
 let east: TestPeer;

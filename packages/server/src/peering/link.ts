@@ -1,5 +1,5 @@
-import { type Backoff, backoffMs } from '@lictor/base';
-import { LictorError, type Metrics, type PeeringActivity, sleep } from '@lictor/protocol';
+import { type Backoff, backoffMs, type Metrics, sleep } from '@lictor/base';
+import { LictorError, type PeeringActivity } from '@lictor/protocol/internal';
 import { findPeering } from '../fsm/commands/peering.ts';
 import { isLivePeering, type PeeringRow, trustBundlesTable } from '../state/tables/peerings.ts';
 import { commit, type PeeringContext } from './context.ts';

@@ -1,8 +1,6 @@
-import { randomInteger } from '@lictor/base';
+import { randomInteger, seededRandom } from '@lictor/base';
 import { allowAll } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
-import { seededRandom } from '@lictor/protocol/testing';
+import { decode, preparedQueryDefinition } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { encodeSnapshot } from '../fsm/snapshot/index.ts';
 import { contextOfPeer } from '../queries/peer-view.ts';

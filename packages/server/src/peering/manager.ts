@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { SecureContext } from 'node:tls';
 import { oneAtATime } from '@lictor/base';
-import { LictorError, type PeeringActivity, type PeeringEstablishRequest, type PeeringTokenRequest } from '@lictor/protocol';
+import { LictorError, type PeeringActivity, type PeeringEstablishRequest, type PeeringTokenRequest } from '@lictor/protocol/internal';
 import type { ConnectCa } from '../connect-ca/manager.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';

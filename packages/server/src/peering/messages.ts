@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import { decode, LictorError, schema } from '@lictor/protocol';
+import { decode, LictorError, schema } from '@lictor/protocol/internal';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import { decodeMsgpack } from '../msgpack/codec.ts';
 import { checkMsgpack } from '../msgpack/measure.ts';

@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { allowAll } from '@lictor/mesh/internal';
-import { createCsr, generatePrivateKey } from '@lictor/pki';
+import { createCsr, generatePrivateKey } from '@lictor/pki/internal';
 import { peeringServerName } from '@lictor/protocol/internal';
 import type { ConnectCa } from '../connect-ca/manager.ts';
 import { readActiveRoot } from '../connect-ca/roots.ts';

@@ -1,5 +1,6 @@
+import { sleep } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError, sleep } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { PeeringRow } from '../state/tables/peerings.ts';
 import { commit, type PeeringContext } from './context.ts';
 import { Exporter } from './exporter.ts';

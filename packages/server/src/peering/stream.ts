@@ -1,4 +1,5 @@
-import { type Clock, LictorError, type PeeringActivity, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
+import { LictorError, type PeeringActivity } from '@lictor/protocol/internal';
 import { encodeMsgpack } from '../msgpack/codec.ts';
 import type { PeerChannel } from './context.ts';
 import {
@@ -9,7 +10,7 @@ import {
   MAX_MESSAGES_PER_SECOND,
   SILENCE_TIMEOUT_MS,
 } from './limits.ts';
-import { type PeeringMessage, parsePeeringMessage } from './messages.ts';
+import { parsePeeringMessage, type PeeringMessage } from './messages.ts';
 
 /** How many ms of its rate limit a peer may use in advance before reading pauses. */
 const BURST_MS = 100;

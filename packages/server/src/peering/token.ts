@@ -1,6 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { decode, LictorError, schema, Secret } from '@lictor/protocol';
-import { peeringServerName } from '@lictor/protocol/internal';
+import { decode, LictorError, peeringServerName, schema, Secret } from '@lictor/protocol/internal';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import type { Acceptor, ClusterIdentity } from '../state/tables/peerings.ts';
 import { areValidAddresses, parseClusterIdentity, requireValid } from './validate.ts';

@@ -1,10 +1,8 @@
 import { isIP } from 'node:net';
 import { parseHostPort } from '@lictor/base';
 import { validateWeights } from '@lictor/mesh/internal';
-import { TrustBundle } from '@lictor/pki';
-import { encodePem, splitPemBundle } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol';
-import { isPeerName } from '@lictor/protocol/internal';
+import { encodePem, splitPemBundle, TrustBundle } from '@lictor/pki/internal';
+import { isPeerName, LictorError } from '@lictor/protocol/internal';
 import { isName } from '../fsm/catalog/guards.ts';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
 import { encodeMsgpack } from '../msgpack/codec.ts';
@@ -13,10 +11,10 @@ import { isMeshName } from '../queries/exports.ts';
 import type { ClusterIdentity, ServiceOffer } from '../state/tables/peerings.ts';
 import {
   MAX_ADDRESSES,
+  MAX_EXPORTED_NAME_BYTES,
   MAX_IDENTITIES,
   MAX_INSTANCE_BYTES,
   MAX_INSTANCE_VALUES,
-  MAX_EXPORTED_NAME_BYTES,
   MAX_ROOT_LENGTH,
   MAX_ROOTS,
 } from './limits.ts';

@@ -1,6 +1,5 @@
-import { permissionDenied, permissionDeniedById, requireAccess, unobserved } from '@lictor/mesh/internal';
-import type { RaftIndex } from '@lictor/protocol';
-import type { Authorizer } from '@lictor/mesh';
+import { type Authorizer, permissionDenied, permissionDeniedById, requireAccess, unobserved } from '@lictor/mesh/internal';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { findNodeById } from '../fsm/catalog/nodes.ts';
 import type { StateReader } from '../state/types.ts';
 

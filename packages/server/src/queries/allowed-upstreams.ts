@@ -1,8 +1,14 @@
 import { isObject } from '@lictor/base';
-import type { Verdict } from '@lictor/mesh';
-import { destinationOf, INTERCEPT_TAGS, isAudited, isHttpLike, matchIntentions, resolveServiceConfig } from '@lictor/mesh/internal';
-import { type Intention, WILDCARD } from '@lictor/protocol';
-import { type AllowedUpstream, foldName, type StrictService } from '@lictor/protocol/internal';
+import {
+  destinationOf,
+  INTERCEPT_TAGS,
+  isAudited,
+  isHttpLike,
+  matchIntentions,
+  resolveServiceConfig,
+  type Verdict,
+} from '@lictor/mesh/internal';
+import { type AllowedUpstream, foldName, type Intention, type StrictService, WILDCARD } from '@lictor/protocol/internal';
 import { formatVirtualIp } from '../fsm/catalog/virtual-ips.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { foldAddress } from '../state/tables/keys.ts';

@@ -1,4 +1,4 @@
-import { type AuditScope, LictorError } from '@lictor/protocol';
+import { type AuditScope, LictorError } from '@lictor/protocol/internal';
 import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';

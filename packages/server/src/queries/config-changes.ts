@@ -1,6 +1,5 @@
-import { ChainError, compileChain, type ConfigEntryLookup } from '@lictor/mesh';
-import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { ChainError, compileChain, type ConfigEntryLookup } from '@lictor/mesh/internal';
+import { type ConfigEntry, type ConfigEntryKind, foldName } from '@lictor/protocol/internal';
 import { chainsOfAll, protocolProblem } from '../fsm/config-entries/graph.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../state/tables/config-entries.ts';

@@ -1,7 +1,6 @@
 import type { Steps } from '@lictor/base';
-import { compileChain, type Decision, evaluateIntention, type Verdict } from '@lictor/mesh';
-import { type Intention, WILDCARD } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { compileChain, type Decision, evaluateIntention, type Verdict } from '@lictor/mesh/internal';
+import { foldName, type Intention, WILDCARD } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { gatewayServicesOf, isGateway } from '../state/tables/config-entries.ts';
 import { type ServiceRow, servicesTable } from '../state/tables/services.ts';

@@ -1,4 +1,4 @@
-import type { Coordinate } from '@lictor/protocol';
+import type { Coordinate } from '@lictor/protocol/internal';
 import { coordinateKey, coordinatesTable } from '../state/tables/coordinates.ts';
 import type { StateReader } from '../state/types.ts';
 

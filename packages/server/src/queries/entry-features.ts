@@ -1,5 +1,5 @@
 import { findOwnField, usesAudit } from '@lictor/mesh/internal';
-import { type ConfigEntry, LictorError } from '@lictor/protocol';
+import { type ConfigEntry, LictorError } from '@lictor/protocol/internal';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 import { requireAuditFeature } from './audit-mode.ts';

@@ -1,5 +1,4 @@
-import { type ExportedService, WILDCARD } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { CHAIN_KINDS, configEntriesTable, configEntryKindPrefix, objectsOf } from '../state/tables/config-entries.ts';
 import { rowKey } from '../state/tables/keys.ts';

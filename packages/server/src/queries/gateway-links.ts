@@ -1,11 +1,11 @@
 import { isObject } from '@lictor/base';
-import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol';
+import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol/internal';
 import { protocolOf } from '../fsm/config-entries/chain.ts';
 import {
-  type ConfiguredGatewayService,
   configEntriesTable,
   configEntryKey,
   configEntryKindPrefix,
+  type ConfiguredGatewayService,
   type GatewayEntry,
   type GatewayKind,
   gatewayLink,

@@ -1,5 +1,4 @@
-import { type HealthCheck, LictorError, type Node } from '@lictor/protocol';
-import type { ServiceInstance, ServiceQuery } from '@lictor/protocol/internal';
+import { type HealthCheck, LictorError, type Node, type ServiceInstance, type ServiceQuery } from '@lictor/protocol/internal';
 import { checkGroupKey, checkGroupsTable, checkKey, checksTable } from '../state/tables/checks.ts';
 import { foldName } from '../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';

@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { unobserved } from '@lictor/mesh/internal';
-import type { RaftIndex } from '@lictor/protocol';
+import { type Authorizer, unobserved } from '@lictor/mesh/internal';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { IMPORTED_TABLES, ofPeer } from '../state/tables/imported.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import type { ReadContext } from './acl.ts';

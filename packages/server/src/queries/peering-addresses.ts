@@ -1,6 +1,5 @@
 import { type HostPort, isObject, joinHostPort } from '@lictor/base';
-import type { CheckServiceNode } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { type CheckServiceNode, isSameName } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
 import type { Acceptor } from '../state/tables/peerings.ts';

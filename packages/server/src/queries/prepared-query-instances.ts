@@ -1,10 +1,16 @@
-import type { CheckServiceNode, HealthCheck, PreparedQuery, PreparedQueryService, PreparedQueryExecuteRequest } from '@lictor/protocol';
-import type { ReadContext } from './acl.ts';
-import { createCheckLookup, findInstances } from './instances.ts';
-import type { StateReader } from '../state/types.ts';
-import { sortByDistance } from './distance.ts';
-import { nodesTable } from '../state/tables/nodes.ts';
+import type {
+  CheckServiceNode,
+  HealthCheck,
+  PreparedQuery,
+  PreparedQueryExecuteRequest,
+  PreparedQueryService,
+} from '@lictor/protocol/internal';
 import { foldAddress } from '../state/tables/keys.ts';
+import { nodesTable } from '../state/tables/nodes.ts';
+import type { StateReader } from '../state/types.ts';
+import type { ReadContext } from './acl.ts';
+import { sortByDistance } from './distance.ts';
+import { createCheckLookup, findInstances } from './instances.ts';
 import { contextOfPeer, readerOfPeer } from './peer-view.ts';
 
 /** The instances in this datacenter, or from the query's peer, that match the query and that the caller may read. */

@@ -1,6 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { decode } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { decode, preparedQueryDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PREPARED_QUERY_SET } from '../fsm/commands/prepared-query.ts';

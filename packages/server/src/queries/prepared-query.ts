@@ -1,12 +1,11 @@
 import { messageOf } from '@lictor/base';
-import type { Authorizer } from '@lictor/mesh';
-import { permissionDeniedById, unobserved } from '@lictor/mesh/internal';
-import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol';
+import { type Authorizer, permissionDeniedById, unobserved } from '@lictor/mesh/internal';
+import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol/internal';
+import { isUuid, MAX_NAME_LENGTH } from '../fsm/prepared-query/guards.ts';
+import { isTemplate, templateOf } from '../fsm/prepared-query/template.ts';
 import { foldName } from '../state/tables/keys.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../state/tables/prepared-queries.ts';
 import type { StateReader } from '../state/types.ts';
-import { isUuid, MAX_NAME_LENGTH } from '../fsm/prepared-query/guards.ts';
-import { isTemplate, templateOf } from '../fsm/prepared-query/template.ts';
 
 /**
  * Finds a query by id, by its full name, or as the template with the longest matching name prefix. Templates are returned rendered.

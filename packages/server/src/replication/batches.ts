@@ -1,4 +1,5 @@
-import { type Clock, LictorError, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { StateReader } from '../state/types.ts';
 
 /** A reply of the primary and a log entry of a secondary each hold one batch, which ends with the row that reaches one of these limits. */

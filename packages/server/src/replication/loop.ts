@@ -1,5 +1,5 @@
-import { type Backoff, backoffMs, doneWithin, TokenBucket } from '@lictor/base';
-import { LictorError, type Random, type Secret, type ServerRpc, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, doneWithin, type Random, type Timer, TokenBucket } from '@lictor/base';
+import { LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 
 export interface ReplicatorDeps extends LeaderTaskDeps {

@@ -1,10 +1,10 @@
-import type { KvWrite, TxnOperation } from '@lictor/protocol';
+import type { KvWrite, TxnOperation } from '@lictor/protocol/internal';
 import { SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
-import { ACL_POLICY_SET, ACL_ROLE_SET, ACL_TOKEN_SET } from '../fsm/commands/acl.ts';
 import { ACL_AUTH_METHOD_SET, ACL_BINDING_RULE_SET } from '../fsm/commands/acl-auth.ts';
+import { ACL_POLICY_SET, ACL_ROLE_SET, ACL_TOKEN_SET } from '../fsm/commands/acl.ts';
 import { CATALOG_REGISTER, type RegisterBody } from '../fsm/commands/catalog.ts';
-import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
 import { CONFIG_ENTRY_BATCH } from '../fsm/commands/config-entry-batch.ts';
+import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
 import { INTENTION_APPLY } from '../fsm/commands/intention.ts';
 import { KV_APPLY, type KvApplyBody } from '../fsm/commands/kv.ts';
 import { PREPARED_QUERY_SET } from '../fsm/commands/prepared-query.ts';

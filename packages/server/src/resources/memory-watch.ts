@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@lictor/protocol';
+import type { Clock, Logger } from '@lictor/base';
 import type { MemoryUsage } from '@lictor/protocol/internal';
 
 export type MemoryReading = Omit<MemoryUsage, 'level'>;

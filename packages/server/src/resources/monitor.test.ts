@@ -1,4 +1,4 @@
-import { silentMetrics } from '@lictor/protocol';
+import { silentMetrics } from '@lictor/base';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseRaftStats } from '../autopilot/probes.ts';
 import type { TrackedServer } from '../autopilot/types.ts';

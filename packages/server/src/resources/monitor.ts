@@ -1,5 +1,5 @@
-import { type Clock, LictorError, type Logger, type Metrics, type RaftStats, type Timer } from '@lictor/protocol';
-import type { DiskUsage, ServerVitals } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Timer } from '@lictor/base';
+import { type DiskUsage, LictorError, type RaftStats, type ServerVitals } from '@lictor/protocol/internal';
 import type { TrackedServer } from '../autopilot/types.ts';
 import type { RaftConsensus } from '../consensus/raft-consensus.ts';
 import type { ResourceGuard } from '../consensus/types.ts';

@@ -1,4 +1,5 @@
-import { LictorError, type Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import type { StateStore } from '../state/store.ts';
 
 interface Wait {

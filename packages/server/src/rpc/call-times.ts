@@ -1,5 +1,5 @@
-import type { Clock, MetricLabels, Metrics, QueryOptions, RpcMethod, ServerRpc } from '@lictor/protocol';
-import { rulesOf } from '@lictor/protocol/internal';
+import type { Clock, MetricLabels, Metrics } from '@lictor/base';
+import { type QueryOptions, type RpcMethod, rulesOf, type ServerRpc } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { DatacenterDirectory } from '../forward/datacenters.ts';
 import { consulNameOf } from './consul-names.ts';

@@ -1,8 +1,8 @@
-import type { Clock, Logger, Metrics, Random, ServerRpc } from '@lictor/protocol';
-import type { RequestLimits } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { RequestLimits, ServerRpc } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
-import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { withPrimaryTokenReads } from '../acl/token-reads.ts';
+import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { withCallTimes } from './call-times.ts';

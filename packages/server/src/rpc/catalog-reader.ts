@@ -1,5 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import type { AclAccess, AclResource, RpcMethod } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { AclAccess, AclResource, RpcMethod } from '@lictor/protocol/internal';
 import type { TokenAuthorizer } from './tokens.ts';
 
 /** The reads whose answers depend on no permission but `service:read` and `node:read`. */

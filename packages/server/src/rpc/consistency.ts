@@ -1,8 +1,8 @@
-import { type Clock, LictorError, type Metrics, type QueryOptions, type Random } from '@lictor/protocol';
-import { type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
-import type { Consensus } from '../consensus/types.ts';
+import type { Clock, Metrics, Random } from '@lictor/base';
+import { LictorError, type QueryOptions, type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
 import { hasNewestState, isRecentEnough } from '../consensus/staleness.ts';
+import type { Consensus } from '../consensus/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
 import type { ReadIndex } from './read-index.ts';

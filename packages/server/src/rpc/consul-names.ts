@@ -1,4 +1,4 @@
-import type { RpcMethod } from '@lictor/protocol';
+import type { RpcMethod } from '@lictor/protocol/internal';
 
 const RENAMED: { readonly [M in RpcMethod]?: string } = {
   'ACL.Bootstrap': 'ACL.BootstrapTokens',

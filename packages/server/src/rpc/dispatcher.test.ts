@@ -1,7 +1,7 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { LictorError, type LogFields, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { type LogFields, seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ServerConfig } from '../config.ts';
 import type { ServerDeps } from '../server.ts';

@@ -1,29 +1,28 @@
-import type { Authorizer } from '@lictor/mesh';
-import { aclsDisabled, allowAll } from '@lictor/mesh/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { aclsDisabled, allowAll, type Authorizer } from '@lictor/mesh/internal';
 import {
+  assert,
   type CallOptions,
-  type Clock,
   LictorError,
-  type Logger,
-  type Metrics,
   NO_TOKEN,
   type QueryOptions,
-  type Random,
+  type ReadReply,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
-import { assert, type ReadReply, type WaitLimits } from '@lictor/protocol/internal';
+  UnknownMethodError,
+  type WaitLimits,
+} from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
 import type { Applied, Consensus } from '../consensus/types.ts';
 import { hasFeature } from '../fsm/features.ts';
-import type { StateReader } from '../state/types.ts';
 import type { StateStore } from '../state/store.ts';
+import type { StateReader } from '../state/types.ts';
 import { ConsistencyGate } from './consistency.ts';
 import { LagWatch } from './lag-watch.ts';
-import { type AsyncRead, requireWellFormed, collectMethods, enforceAclRule, type Method, type Write } from './method.ts';
+import { type AsyncRead, collectMethods, enforceAclRule, type Method, requireWellFormed, type Write } from './method.ts';
 import type { ReadIndex } from './read-index.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
 import { resolveAuthorizer, type TokenResolver } from './tokens.ts';
@@ -107,7 +106,7 @@ export class Dispatcher implements ServerRpc {
     }
     if (this.#config.hasAcls !== true && needsAcls(name)) throw aclsDisabled();
     const method = this.#methods.get(name);
-    if (method === undefined) throw new LictorError('invalid-argument', `unknown RPC method: ${name}`);
+    if (method === undefined) throw new UnknownMethodError(name);
     requireWellFormed(method, request);
     const { consensus } = this.#deps;
     if (consensus.isOutdated === true && method.rules.runsOn !== 'any-server') throw logFailed(consensus.logFault);

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { Validity } from '@lictor/protocol/internal';
 
 /** Stands in for a layer around calls when a kept answer is sent, which makes no call and so passes no layer. */

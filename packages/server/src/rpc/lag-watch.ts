@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import type { Consensus } from '../consensus/types.ts';
 import type { ReadIndex } from './read-index.ts';
 

@@ -1,7 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
-import { type AclRule, type MethodRules, rulesOf } from '@lictor/protocol/internal';
+import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
+import { type AclRule, LictorError, type MethodRules, rulesOf } from '@lictor/protocol/internal';
 import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';
 import type { AsyncReadContext, EndpointTable, WriteContext } from './types.ts';

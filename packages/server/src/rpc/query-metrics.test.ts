@@ -1,5 +1,6 @@
-import { type Metrics, type ServerRpc, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { type Metrics, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { withQueryMetrics } from './query-metrics.ts';
 

@@ -1,5 +1,5 @@
-import type { Clock, MetricLabels, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
-import type { ServiceQuery } from '@lictor/protocol/internal';
+import type { Clock, MetricLabels, Metrics } from '@lictor/base';
+import type { RpcMethod, ServerRpc, ServiceQuery } from '@lictor/protocol/internal';
 import { chargeKeptAnswers } from './kept-answer-charge.ts';
 
 export interface QueryMetricsDeps {

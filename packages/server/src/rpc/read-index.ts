@@ -1,5 +1,6 @@
+import type { Clock, Metrics } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type CallOptions, type Clock, LictorError, type Metrics } from '@lictor/protocol';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { noLeader } from '../consensus/errors.ts';
 import { hasNewestState } from '../consensus/staleness.ts';
 import type { Consensus } from '../consensus/types.ts';

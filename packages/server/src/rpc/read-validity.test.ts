@@ -1,4 +1,4 @@
-import { type CallOptions, Secret } from '@lictor/protocol';
+import { type CallOptions, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { noLeader } from '../consensus/errors.ts';
 import { aclCaller } from '../testing/acl.ts';

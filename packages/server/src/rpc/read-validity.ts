@@ -1,5 +1,5 @@
-import type { Metrics, QueryOptions, Secret } from '@lictor/protocol';
-import type { Validity } from '@lictor/protocol/internal';
+import type { Metrics } from '@lictor/base';
+import type { QueryOptions, Secret, Validity } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { Stamp } from '../state/change-clock.ts';
 import type { StateStore } from '../state/store.ts';

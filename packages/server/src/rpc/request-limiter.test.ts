@@ -1,6 +1,6 @@
-import { type LictorError, type RpcMethod, type ServerRpc, silentLogger, silentMetrics } from '@lictor/protocol';
-import type { RequestLimits } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { LictorError, RequestLimits, RpcMethod, ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { put, TestCluster } from '../testing/cluster.ts';
 import { createTestServer } from '../testing/index.ts';

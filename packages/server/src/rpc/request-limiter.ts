@@ -1,6 +1,5 @@
-import { TokenBucket } from '@lictor/base';
-import type { Clock, Logger, Metrics, RpcMethod, ServerRpc } from '@lictor/protocol';
-import { type RequestLimits, retryElsewhere, retryLater, rulesOf } from '@lictor/protocol/internal';
+import { type Clock, type Logger, type Metrics, TokenBucket } from '@lictor/base';
+import { type RequestLimits, retryElsewhere, retryLater, type RpcMethod, rulesOf, type ServerRpc } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { consulNameOf } from './consul-names.ts';
 import { chargeKeptAnswers } from './kept-answer-charge.ts';

@@ -1,5 +1,5 @@
-import { FakeClock } from '@lictor/protocol/testing';
-import { LictorError } from '@lictor/protocol';
+import { FakeClock } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { StateStore } from '../state/store.ts';
 import { kvTable } from '../state/tables/kv.ts';

@@ -1,8 +1,9 @@
+import type { Clock } from '@lictor/base';
 import { turnBudgetOf } from '@lictor/base/system';
-import { LictorError, type Clock } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { Waiter } from '../state/notifier.ts';
-import type { StateStore } from '../state/store.ts';
 import type { TableReader } from '../state/reader.ts';
+import type { StateStore } from '../state/store.ts';
 import type { Dependencies } from '../state/types.ts';
 import type { TokenWatch } from './tokens.ts';
 

@@ -1,6 +1,6 @@
-import type { Steps } from '@lictor/base';
+import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ReadContext } from '../queries/acl.ts';
 import { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';

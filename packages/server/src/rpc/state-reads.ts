@@ -1,8 +1,6 @@
-import { canonicalJson, sameValue } from '@lictor/base';
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { type Clock, LictorError, type Metrics, type QueryOptions, type Secret } from '@lictor/protocol';
-import { ANONYMOUS_SECRET_ID, type ReadReply } from '@lictor/protocol/internal';
+import { canonicalJson, type Clock, type Metrics, sameValue } from '@lictor/base';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { ANONYMOUS_SECRET_ID, LictorError, type QueryOptions, type ReadReply, type Secret } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';

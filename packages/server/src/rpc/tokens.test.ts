@@ -1,7 +1,6 @@
+import { seededRandom } from '@lictor/base';
 import { allowAll } from '@lictor/mesh/internal';
-import { LictorError, type QueryOptions, Secret } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
-import { seededRandom } from '@lictor/protocol/testing';
+import { LictorError, type QueryOptions, type ReadReply, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { kvTable } from '../state/tables/kv.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';

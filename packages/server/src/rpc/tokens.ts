@@ -1,5 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import type { Secret } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { Secret } from '@lictor/protocol/internal';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
 

@@ -1,6 +1,6 @@
-import type { CallOptions, Clock, Logger, Metrics, Random, RpcRequest, RpcValue, Secret } from '@lictor/protocol';
-import type { Authorizer } from '@lictor/mesh';
-import type { ReadMethod, WriteMethod } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { CallOptions, ReadMethod, RpcRequest, RpcValue, Secret, WriteMethod } from '@lictor/protocol/internal';
 import type { Applied } from '../consensus/types.ts';
 import type { ReadContext } from '../queries/acl.ts';
 import type { StateReader } from '../state/types.ts';

@@ -1,4 +1,4 @@
-import type { Metrics } from '@lictor/protocol';
+import type { Metrics } from '@lictor/base';
 
 const LABELS = { server_type: 'internal' };
 /** An agent has a client for each kind of call and each datacenter, and the gauge covers them all. */

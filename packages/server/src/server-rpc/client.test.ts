@@ -1,7 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
+import type { Random } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import type { Random } from '@lictor/protocol';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ServerRpcClient } from './client.ts';
 import { CALLS, CLUSTER_METADATA } from './protocol.ts';

@@ -1,15 +1,15 @@
 import * as grpc from '@grpc/grpc-js';
 import { type Backoff, backoffMs } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import { type CallOptions, LictorError } from '@lictor/protocol';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
 import { countCall, countConnection } from './client-metrics.ts';
 import { ServerConnection } from './connection.ts';
 import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
-import type { ServerRpcDeps } from './types.ts';
 import { CALLS } from './protocol.ts';
 import { SlicedCodec } from './sliced-codec.ts';
+import type { ServerRpcDeps } from './types.ts';
 
 export interface ServerRpcClientOptions {
   /** The gRPC method to call: `CALLS` when absent. */

@@ -1,11 +1,11 @@
-import { otherPackr, rpcValue } from './testing/values.ts';
-import { LictorError, METHOD_KINDS, Secret } from '@lictor/protocol';
+import { LictorError, METHOD_KINDS, Secret } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { decodeError, decodeRequest, decodeValue, encodeError, encodeRequest, encodeValue, methodOf } from './codec.ts';
 import { PART_BYTES } from './limits.ts';
+import { otherPackr, rpcValue } from './testing/values.ts';
 
 /** The encoded request as one byte string. */
 function bytesOf(body: Uint8Array | Body): Buffer {

@@ -1,5 +1,13 @@
 import { runToEnd } from '@lictor/base';
-import { type CallOptions, ERROR_CODES, type ErrorCode, LictorError, type QueryOptions, Secret } from '@lictor/protocol';
+import {
+  type CallOptions,
+  ERROR_CODES,
+  type ErrorCode,
+  LictorError,
+  type QueryOptions,
+  Secret,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { encodeSteps, needsSteps } from './encode-steps.ts';
@@ -32,7 +40,7 @@ export function encodeRequest(
   request: unknown,
   { token, datacenter, query, wantsUpdates }: CallOptions,
 ): Uint8Array | Body {
-  if (method.length > MAX_METHOD_LENGTH) throw new LictorError('invalid-argument', `unknown RPC method: ${method}`);
+  if (method.length > MAX_METHOD_LENGTH) throw new UnknownMethodError(method);
   // A callee that cannot decode a request ends the stream with all its calls, and released ones decode only this many levels.
   if (isDeeperThan(request, MAX_ENTRY_DEPTH - 1)) throw new LictorError('invalid-argument', 'a value is nested too deeply');
   // The wish for updates is a member of the query, where earlier releases ignore it.
@@ -97,6 +105,8 @@ export function encodeError({ code, message }: LictorError): Uint8Array {
 export function decodeError(body: Uint8Array): LictorError {
   const [code, message] = toList(decodeValue(body), 2);
   if (typeof code !== 'string' || typeof message !== 'string') throw invalidFrame('an error without a code');
+  // Released peers send and accept exactly a code and a text, so the text has to identify this error on the wire.
+  if (message.startsWith(UnknownMethodError.PREFIX)) return new UnknownMethodError(message.slice(UnknownMethodError.PREFIX.length));
   // A newer peer may know codes that this one does not.
   return new LictorError(isCode(code) ? code : 'internal', message);
 }

@@ -1,6 +1,6 @@
-import { closed, until } from '@lictor/test-kit';
 import { connect, type Socket } from 'node:net';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { closed, until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ConnectionMux } from './connection-mux.ts';
 import { ENROLL_PREFACE } from './protocol.ts';

@@ -1,9 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { takesReservedDescriptor } from '@lictor/base/system';
 import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
-import { acceptInBatches, LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol';
+import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import { LictorError } from '@lictor/protocol/internal';
 import { ENROLL_PREFACE } from './protocol.ts';
 import type { ServerRpcDeps } from './types.ts';
 

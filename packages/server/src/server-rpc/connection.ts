@@ -1,10 +1,10 @@
 import * as grpc from '@grpc/grpc-js';
-import { type CallOptions, LictorError, type Timer } from '@lictor/protocol';
+import type { Timer } from '@lictor/base';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { decodeError, decodeValue, encodeRequest } from './codec.ts';
 import { BLOCKING_SHARE, BULK_METHODS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
-import type { ServerRpcDeps } from './types.ts';
 import {
   KIND,
   LAST_CALL_METADATA,
@@ -18,6 +18,7 @@ import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './reco
 import { RemoteSubscriptions } from './remote-subscriptions.ts';
 import { type Outgoing, RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
+import type { ServerRpcDeps } from './types.ts';
 
 export interface ServerConnectionOptions {
   readonly address: string;

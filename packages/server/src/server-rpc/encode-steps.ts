@@ -1,5 +1,5 @@
 import type { Steps } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { MAX_DEPTH } from './limits.ts';
 import { packr } from './msgpack.ts';
 

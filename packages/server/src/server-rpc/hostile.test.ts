@@ -1,16 +1,16 @@
 import * as grpc from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import fc from 'fast-check';
-import { afterEach, describe, expect, it } from 'vitest';
 import { Packr } from 'msgpackr/pack';
+import { afterEach, describe, expect, it } from 'vitest';
+import { ServerRpcClient } from './client.ts';
 import { MAX_FRAME_BYTES, PART_BYTES, SLICED_BYTES } from './limits.ts';
 import { RpcListener } from './listener.ts';
-import { ServerRpcClient } from './client.ts';
-import type { ServerRpcHandler } from './types.ts';
 import { CALLS, KIND, LAST_CALL_METADATA } from './protocol.ts';
 import { encodeFrame, type FrameRecord, type Part } from './record.ts';
 import { counters, type Peers, QUIET, startPeers } from './testing/peers.ts';
+import type { ServerRpcHandler } from './types.ts';
 
 const started: { readonly stop: () => Promise<void> }[] = [];
 afterEach(async () => {

@@ -1,8 +1,8 @@
-import { closed } from '@lictor/test-kit';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { FakeClock } from '@lictor/protocol/testing';
 import * as grpc from '@grpc/grpc-js';
+import { FakeClock } from '@lictor/base/testing';
+import { closed } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { RpcTls } from '../tls/rpc-tls.ts';
 import { createAgentCa, EVERYTHING_VERIFIED } from '../tls/testing/certificates.ts';

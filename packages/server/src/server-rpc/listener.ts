@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import { lazyValue } from '@lictor/base';
-import { GRPC_SERVER_OPTIONS } from '@lictor/raft';
+import { GRPC_SERVER_OPTIONS } from '@lictor/raft/internal';
 import { ConnectionMux, type ConnectionReceiver } from './connection-mux.ts';
 import { LazyServer } from './lazy-server.ts';
 import type { ServerRpcDeps } from './types.ts';

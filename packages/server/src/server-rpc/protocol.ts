@@ -1,5 +1,5 @@
 import type { MethodDefinition, ServerDuplexStream } from '@grpc/grpc-js';
-import type { QueryMeta } from '@lictor/protocol';
+import type { QueryMeta } from '@lictor/protocol/internal';
 import type { ListEdits } from './list-edits.ts';
 
 const same = (bytes: Buffer): Buffer => bytes;

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { MAX_FRAME_BYTES, MIN_PART_BYTES } from './limits.ts';
 import { KIND, type Kind } from './protocol.ts';
 

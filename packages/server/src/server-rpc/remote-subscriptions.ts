@@ -1,5 +1,4 @@
-import { LictorError } from '@lictor/protocol';
-import type { ReadReply, Subscriber, Subscription } from '@lictor/protocol/internal';
+import { LictorError, type ReadReply, type Subscriber, type Subscription } from '@lictor/protocol/internal';
 import { applyEdits } from './list-edits.ts';
 import type { SubscriptionChange } from './protocol.ts';
 import { invalidFrame } from './record.ts';

@@ -1,17 +1,16 @@
 import { Metadata, status } from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
-import { type ReadReply, rulesOf } from '@lictor/protocol/internal';
+import { LictorError, type ReadReply, rulesOf } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
 import { needsSteps } from './encode-steps.ts';
 import { BULK_METHODS, MAX_SUBSCRIPTIONS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
-import type { ServerRpcCall, ServerRpcDeps } from './types.ts';
 import { KIND, LAST_CALL_METADATA, NEXT_CHANGES, type ServerRpcStream, SUBSCRIBED, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
 import { ServedSubscriptions } from './served-subscriptions.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
+import type { ServerRpcCall, ServerRpcDeps } from './types.ts';
 import type { AdmittingHandler } from './write-admission.ts';
 
 /** Limits and codec that the streams of one service share. */

@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
-import { LictorError, Secret } from '@lictor/protocol';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { ServerRpcCall, ServerRpcHandler } from './types.ts';
 import { type Peers, type PeersOptions, startPeers } from './testing/peers.ts';
+import type { ServerRpcCall, ServerRpcHandler } from './types.ts';
 
 const started: Peers[] = [];
 afterEach(async () => {

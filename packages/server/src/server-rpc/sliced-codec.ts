@@ -1,5 +1,5 @@
+import type { Clock } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
 import type { PartialValueBudget } from './assembler.ts';
 import { Body } from './body.ts';
 import { decodeSteps } from './decode-steps.ts';

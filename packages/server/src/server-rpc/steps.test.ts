@@ -1,13 +1,13 @@
 import { runToEnd, type Steps } from '@lictor/base';
-import { otherPackr, rpcValue } from './testing/values.ts';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_DEPTH } from './limits.ts';
 import { Body } from './body.ts';
 import { decodeValue, encodeValue } from './codec.ts';
 import { decodeSteps } from './decode-steps.ts';
 import { encodeSteps, needsSteps, STEP_BYTES } from './encode-steps.ts';
+import { MAX_DEPTH } from './limits.ts';
+import { otherPackr, rpcValue } from './testing/values.ts';
 
 /** A step size so small that nearly every value takes several steps. */
 const stepBytes = fc.integer({ min: 16, max: 200 });

@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { QueryMeta } from '@lictor/protocol';
-import type { Subscriber, Subscription } from '@lictor/protocol/internal';
+import type { QueryMeta, Subscriber, Subscription } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeValue, encodeValue } from './codec.ts';

@@ -1,4 +1,4 @@
-import type { RpcReply } from '@lictor/protocol';
+import type { RpcReply } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TRANSFER_PART } from './protocol.ts';

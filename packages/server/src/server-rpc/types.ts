@@ -1,4 +1,5 @@
-import type { CallOptions, Clock, Logger, Metrics, Random } from '@lictor/protocol';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { CallOptions } from '@lictor/protocol/internal';
 
 export interface ServerRpcDeps {
   readonly clock: Clock;

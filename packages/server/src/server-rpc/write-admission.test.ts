@@ -1,6 +1,5 @@
-import { Secret } from '@lictor/protocol';
-import { isRetryLater } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { isRetryLater, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { QUIET, startPeers } from './testing/peers.ts';
 import { admitWrites } from './write-admission.ts';

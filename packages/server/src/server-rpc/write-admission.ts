@@ -1,6 +1,5 @@
 import { FairQueue } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
-import { retryLater, rulesOf, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
+import { LictorError, retryLater, rulesOf, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
 import type { ServerRpcCall, ServerRpcDeps, ServerRpcHandler } from './types.ts';
 
 /** Carries out a call that has come from `peer` in a request of so many bytes. */

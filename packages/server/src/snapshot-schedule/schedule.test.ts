@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { silentMetrics, sleep } from '@lictor/protocol';
+import { silentMetrics, sleep } from '@lictor/base';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ServerConfig } from '../config.ts';

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { doneWithin, longestBackoffMs, messageOf, sleep } from '@lictor/base';
-import { formatDuration, type Timer } from '@lictor/protocol';
-import type { ScheduleStatus } from '@lictor/protocol/internal';
+import { doneWithin, longestBackoffMs, messageOf, sleep, type Timer } from '@lictor/base';
+import { formatDuration, type ScheduleStatus } from '@lictor/protocol/internal';
 import type { Backup } from '../consensus/backup.ts';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { readScheduleStatus, SNAPSHOT_SCHEDULE_RECORD } from '../fsm/commands/snapshot-schedule.ts';

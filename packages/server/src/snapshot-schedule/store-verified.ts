@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { messageOf } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, messageOf } from '@lictor/base';
 import { joinParts, verifyArchive } from '../fsm/snapshot/archive.ts';
 import type { SnapshotDestination } from './types.ts';
 

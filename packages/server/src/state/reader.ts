@@ -1,4 +1,4 @@
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { entryPrefix, indexNamed, type TableState } from './table-state.ts';
 import type { Dependencies, NamesByGroup, StateReader, Table } from './types.ts';
 

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { raftIndex } from '@lictor/protocol/internal';
+import { raftIndex, schema } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Item, NaiveStore, type Write } from '../testing/naive-store.ts';

@@ -1,5 +1,4 @@
-import type { RaftIndex } from '@lictor/protocol';
-import { assert } from '@lictor/protocol/internal';
+import { assert, type RaftIndex } from '@lictor/protocol/internal';
 import { ChangeClock } from './change-clock.ts';
 import { Notifier } from './notifier.ts';
 import { ReusableReader, TableReader, type TableSource } from './reader.ts';

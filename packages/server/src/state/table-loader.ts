@@ -1,5 +1,5 @@
 import type { Steps } from '@lictor/base';
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { OrderedMap, OrderedMapLoader } from './ordered-map.ts';
 import { createTableState, entryPrefix, type IndexState, type TableState } from './table-state.ts';
 import type { Table } from './types.ts';

@@ -1,4 +1,4 @@
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { OrderedMap } from './ordered-map.ts';
 import { KEY_SEPARATOR, type Table } from './types.ts';
 

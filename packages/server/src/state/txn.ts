@@ -1,7 +1,7 @@
-import type { RaftIndex } from '@lictor/protocol';
-import type { RowChange, StateTxn, Table } from './types.ts';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { TableReader, type TableSource } from './reader.ts';
 import { entryKey, type IndexState, type TableState } from './table-state.ts';
+import type { RowChange, StateTxn, Table } from './types.ts';
 
 /** Gives a transaction tables that it may write because no snapshot shares them. */
 export interface WritableTables extends TableSource {

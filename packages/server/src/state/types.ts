@@ -1,5 +1,4 @@
-import type { RaftIndex, schema } from '@lictor/protocol';
-import type { raftIndex } from '@lictor/protocol/internal';
+import type { RaftIndex, raftIndex, schema } from '@lictor/protocol/internal';
 
 /** Separates the parts of composite keys. Names cannot contain it: names with control characters are rejected. */
 export const KEY_SEPARATOR = '\u0000';

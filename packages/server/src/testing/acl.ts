@@ -1,5 +1,15 @@
-import { decode, type RpcMethod, type RpcRequest, type RpcValue, Secret, type ServerRpc } from '@lictor/protocol';
-import { aclPolicy, aclRole, type AclTokenFilter, aclTokenRequest } from '@lictor/protocol/internal';
+import {
+  aclPolicy,
+  aclRole,
+  type AclTokenFilter,
+  aclTokenRequest,
+  decode,
+  type RpcMethod,
+  type RpcRequest,
+  type RpcValue,
+  Secret,
+  type ServerRpc,
+} from '@lictor/protocol/internal';
 import { DEFAULT_ACL_CONFIG, type ServerAclConfig } from '../acl/config.ts';
 
 export const MANAGEMENT_SECRET = 'management-secret';

@@ -1,5 +1,11 @@
-import { decode, type PreparedQueryExecuteRequest, type ServerRpc } from '@lictor/protocol';
-import { intentionRequest, preparedQueryDefinition, sessionCreateRequest } from '@lictor/protocol/internal';
+import {
+  decode,
+  intentionRequest,
+  preparedQueryDefinition,
+  type PreparedQueryExecuteRequest,
+  type ServerRpc,
+  sessionCreateRequest,
+} from '@lictor/protocol/internal';
 import { registration } from './endpoints.ts';
 import type { TestServer } from './server.ts';
 

@@ -1,9 +1,10 @@
-import { type Metrics, type RpcReply, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import { freePorts, SteadyClock } from '@lictor/protocol/testing';
+import { type Metrics, silentLogger, silentMetrics } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { freePorts, SteadyClock } from '@lictor/base/testing';
+import type { RpcReply } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
-import { createServerConfig, type ServerConfig } from '../config.ts';
 import type { NetworkConfig } from '../cluster/config.ts';
+import { createServerConfig, type ServerConfig } from '../config.ts';
 import { createServer, type Server } from '../server.ts';
 
 export interface Member {

@@ -1,6 +1,6 @@
-import { LictorError, type RpcMethod, type RpcRequest, Secret, silentLogger, silentMetrics } from '@lictor/protocol';
-import { assert } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { assert, LictorError, type RpcMethod, type RpcRequest, Secret } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { GrpcNetwork } from '../cluster/grpc-network.ts';
 import type { ClusterNetwork } from '../cluster/network.ts';

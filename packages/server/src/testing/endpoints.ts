@@ -1,20 +1,21 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import {
   decode,
   type DecodeOptions,
+  type ReadMethod,
   type RegisterRequest,
+  registerRequest,
   type RpcRequest,
   type RpcValue,
-  silentLogger,
-  silentMetrics,
-} from '@lictor/protocol';
-import { type ReadMethod, registerRequest, rulesOf, type WriteMethod } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+  rulesOf,
+  type WriteMethod,
+} from '@lictor/protocol/internal';
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
+import { FEATURE_LEVEL, featureLevelRow } from '../fsm/features.ts';
 import { enforceAclRule } from '../rpc/method.ts';
 import type { ReadEndpoint, WriteContext, WriteEndpoint } from '../rpc/types.ts';
-import { FEATURE_LEVEL, featureLevelRow } from '../fsm/features.ts';
 import { StateStore } from '../state/store.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
 import type { Dependencies } from '../state/types.ts';

@@ -1,8 +1,8 @@
-import { silentLogger } from '@lictor/protocol';
-import type { FakeClock } from '@lictor/protocol/testing';
-import { DiskLogStore, FileSnapshotStore, levelDisk, type LogDisk, type SnapshotFiles, systemFiles } from '@lictor/raft';
-import { until } from '@lictor/test-kit';
 import { join } from 'node:path';
+import { silentLogger } from '@lictor/base';
+import type { FakeClock } from '@lictor/base/testing';
+import { DiskLogStore, FileSnapshotStore, levelDisk, type LogDisk, type SnapshotFiles, systemFiles } from '@lictor/raft/internal';
+import { until } from '@lictor/test-kit';
 import type { RaftStorage } from '../consensus/index.ts';
 
 /** The faults of a storage. They are read at each operation, so a test can change them at any time. */

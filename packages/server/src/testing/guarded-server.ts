@@ -1,6 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { decode, Secret, type ServerRpc } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, trafficReport } from '@lictor/protocol/internal';
+import { aclAuthMethod, aclBindingRule, decode, Secret, type ServerRpc, trafficReport } from '@lictor/protocol/internal';
 import { exportedInstance } from '../fsm/catalog/imported.ts';
 import type { PeeringBody, PeeringCommand } from '../fsm/commands/peering.ts';
 import { aclCaller, TEST_ACL_CONFIG } from './acl.ts';

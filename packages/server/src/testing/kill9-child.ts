@@ -1,6 +1,6 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { writeSync } from 'node:fs';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { createServerConfig } from '../config.ts';
 import { createServer } from '../server.ts';
 

@@ -1,8 +1,7 @@
-import { randomInteger } from '@lictor/base';
-import { type Random, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { type Random, randomInteger, silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { createServerConfig } from '../config.ts';
 import { createServer } from '../server.ts';
 

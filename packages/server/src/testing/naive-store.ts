@@ -1,4 +1,4 @@
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 
 export interface Item extends RaftIndex {
   readonly Name: string;

@@ -1,7 +1,5 @@
-import { parseRules } from '@lictor/mesh';
-import { type AclLevel, formatRule, globalRules, leastPolicy } from '@lictor/mesh/internal';
-import type { AclAccess, AclResource } from '@lictor/protocol';
-import type { Permission, RequiredAccess } from '@lictor/protocol/internal';
+import { type AclLevel, formatRule, globalRules, leastPolicy, parseRules } from '@lictor/mesh/internal';
+import type { AclAccess, AclResource, Permission, RequiredAccess } from '@lictor/protocol/internal';
 
 /** A permission for one name, such as `service:read web`, or without a name for all of them. */
 export type Need = Permission | `${Permission} ${string}`;

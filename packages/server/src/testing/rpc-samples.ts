@@ -1,11 +1,13 @@
-import { decode, type RpcMethod, type RpcRequest } from '@lictor/protocol';
 import {
   aclPolicy,
   aclRole,
   aclTokenRequest,
+  decode,
   DEFAULT_AUTOPILOT,
   intentionRequest,
   type Permission,
+  type RpcMethod,
+  type RpcRequest,
   sessionCreateRequest,
 } from '@lictor/protocol/internal';
 import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from './canary-state.ts';

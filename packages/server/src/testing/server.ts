@@ -1,5 +1,5 @@
-import { silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { createServerConfig, type ServerConfig } from '../config.ts';
 import { createServer, type Server, type ServerDeps } from '../server.ts';
 

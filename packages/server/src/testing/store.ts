@@ -1,8 +1,7 @@
-import { runToEnd } from '@lictor/base';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
-import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
+import { runToEnd, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { encodeCommand } from '../fsm/codec.ts';
+import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
 import { Fsm } from '../fsm/fsm.ts';
 import { type DecodedSnapshot, decodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { CommandHandlers } from '../fsm/types.ts';

@@ -1,15 +1,15 @@
 import * as grpc from '@grpc/grpc-js';
-import { LictorError, Secret } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import { createTestCa, type TestCa } from '@lictor/pki/testing';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { AGENT_CALLS, createServerRpcService, ENROLL_CALLS, ENROLL_LIMITS, ServerRpcClient, RpcListener } from '../server-rpc/index.ts';
+import { AGENT_CALLS, createServerRpcService, ENROLL_CALLS, ENROLL_LIMITS, RpcListener, ServerRpcClient } from '../server-rpc/index.ts';
 import { CALLS } from '../server-rpc/protocol.ts';
 import { QUIET } from '../server-rpc/testing/peers.ts';
 import { AgentTls, enrollTls } from './agent-tls.ts';
+import type { RpcTlsMaterial } from './material.ts';
 import { RpcTls } from './rpc-tls.ts';
 import { type AgentCa, createAgentCa, EVERYTHING_VERIFIED } from './testing/certificates.ts';
-import type { RpcTlsMaterial } from './material.ts';
 
 const HOSTNAME_ANY = { ...EVERYTHING_VERIFIED, verifyServerHostname: false };
 const NO_CERT = { certPem: '', keyPem: new Secret('') };

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LictorError } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { systemClock } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadRpcTlsFiles } from './material.ts';
 import { createAgentCa } from './testing/certificates.ts';

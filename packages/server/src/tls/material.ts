@@ -1,7 +1,7 @@
-import { messageOf } from '@lictor/base';
-import { type Clock, LictorError, type Logger } from '@lictor/protocol';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
+import { type Clock, type Logger, messageOf } from '@lictor/base';
 import * as tls from '@lictor/pki/tls';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** TLS settings of the RPC port (`tls.internal_rpc`). */
 export interface RpcTlsOptions extends tls.TlsParameters {

@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { parseCertificate, PkiError } from '@lictor/pki';
-import { certificateFingerprint, maybeParseSpiffeId, splitPemBundle } from '@lictor/pki/internal';
+import { certificateFingerprint, maybeParseSpiffeId, parseCertificate, PkiError, splitPemBundle } from '@lictor/pki/internal';
 
 /** The mesh's CA of this datacenter, which issues the certificates of agents with `auto_encrypt`. */
 export interface MeshTrust {

@@ -1,9 +1,9 @@
-import { type CallCredentials, ChannelCredentials, type ChannelOptions, type VerifyOptions } from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
-import { ENROLL_PREFACE } from '../server-rpc/protocol.ts';
 import type { PeerCertificate, SecureContext } from 'node:tls';
-import { namesServer, serverNameOf } from './server-name.ts';
+import { type CallCredentials, ChannelCredentials, type ChannelOptions, type VerifyOptions } from '@grpc/grpc-js';
+import { LictorError } from '@lictor/protocol/internal';
+import { ENROLL_PREFACE } from '../server-rpc/protocol.ts';
 import type { RpcTlsMaterial, RpcTlsOptions } from './material.ts';
+import { namesServer, serverNameOf } from './server-name.ts';
 
 const ENROLL = Uint8Array.of(ENROLL_PREFACE);
 

@@ -1,10 +1,10 @@
 import type { SecureServerOptions } from 'node:http2';
-import { type ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
-import { LictorError } from '@lictor/protocol';
 import type { PeerCertificate, SecureContext, SecureContextOptions } from 'node:tls';
-import { type MeshTrust, type ParsedMeshTrust, parseMeshTrust, readMeshCaller } from './mesh-caller.ts';
-import { requireCa, outgoingCredentials } from './outgoing.ts';
+import { type ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
+import { LictorError } from '@lictor/protocol/internal';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
+import { type MeshTrust, type ParsedMeshTrust, parseMeshTrust, readMeshCaller } from './mesh-caller.ts';
+import { outgoingCredentials, requireCa } from './outgoing.ts';
 import { namesAnyServer, namesServer, serverNameOf } from './server-name.ts';
 
 /** Time limit for the TLS handshake, so that connections without one do not accumulate. */

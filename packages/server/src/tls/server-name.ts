@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { parseCertificate } from '@lictor/pki';
+import { parseCertificate } from '@lictor/pki/internal';
 
 /** The name in the certificate of every server of a datacenter. */
 export function serverNameOf(datacenter: string, domain: string): string {

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { createCsr, generatePrivateKey, splitPemBundle } from '@lictor/pki';
-import type { CaRoot } from '@lictor/protocol';
+import { createCsr, generatePrivateKey, splitPemBundle } from '@lictor/pki/internal';
+import type { CaRoot } from '@lictor/protocol/internal';
 import { caRootsTable, type StateStore } from '@lictor/server/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import { CALL_MS, type ClientWorld, pick, think } from './world.ts';

@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest } from '@lictor/protocol';
+import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import { KeptReads } from './kept-reads.ts';

@@ -1,8 +1,7 @@
-import { type Agent, createAgent } from '@lictor/client-agent';
-import { ServerList, ServerRouter } from '@lictor/client-agent/internal';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { decode, LictorError, NO_TOKEN, randomUuid, serviceDefinition, silentLogger, silentMetrics } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
+import { randomUuid, seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { type Agent, createAgent, ServerList, ServerRouter } from '@lictor/client-agent/internal';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { decode, LictorError, NO_TOKEN, serviceDefinition } from '@lictor/protocol/internal';
 import { servicesTable } from '@lictor/server/internal';
 import { HOLD_MS } from '../cluster/cluster.ts';
 import { peerCalls } from '../network/peer-calls.ts';

@@ -1,5 +1,4 @@
-import type { CallOptions, RpcMethod, RpcReply, RpcRequest, ServerRpc } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
+import type { CallOptions, ReadReply, RpcMethod, RpcReply, RpcRequest, ServerRpc } from '@lictor/protocol/internal';
 
 /**
  * Answers reads from earlier replies for as long as their validity holds, as the HTTP API and DNS of a server do. It keeps every reply that

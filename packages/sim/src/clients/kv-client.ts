@@ -1,5 +1,4 @@
-import type { CallOptions, Consistency, KvEntry, KvOperation, KvWrite } from '@lictor/protocol';
-import type { ReadReply, WriteReply } from '@lictor/protocol/internal';
+import type { CallOptions, Consistency, KvEntry, KvOperation, KvWrite, ReadReply, WriteReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { CallOutcome } from './caller.ts';
 import { CALL_MS, type ClientWorld, pick, think } from './world.ts';

@@ -1,5 +1,4 @@
-import type { KvEntry, KvWrite } from '@lictor/protocol';
-import type { WriteReply } from '@lictor/protocol/internal';
+import type { KvEntry, KvWrite, WriteReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { CallOutcome } from './caller.ts';
 import { CALL_MS, type ClientWorld, pick, think } from './world.ts';

@@ -1,5 +1,4 @@
-import { type AclToken, type Consistency, decode, Secret } from '@lictor/protocol';
-import { aclTokenRequest } from '@lictor/protocol/internal';
+import { type AclToken, aclTokenRequest, type Consistency, decode, Secret } from '@lictor/protocol/internal';
 import { MANAGEMENT_TOKEN } from '../cluster/cluster.ts';
 import type { CallOutcome } from './caller.ts';
 import { KEYS } from './kv-client.ts';

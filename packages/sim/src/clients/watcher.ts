@@ -1,5 +1,4 @@
-import type { Consistency, KvEntry } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
+import type { Consistency, KvEntry, ReadReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { ReadExpectation } from '../observers/answer-checker.ts';
 import type { CallOutcome } from './caller.ts';

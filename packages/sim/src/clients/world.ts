@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { AnswerChecker } from '../observers/answer-checker.ts';
 import type { Reference } from '../observers/reference.ts';

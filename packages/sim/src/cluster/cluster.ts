@@ -1,11 +1,11 @@
-import { messageOf } from '@lictor/base';
-import { type Random, Secret } from '@lictor/protocol';
-import { createServerConfig, DEFAULT_ACL_CONFIG, type ServerConfig } from '@lictor/server';
+import { messageOf, type Random } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
+import { createServerConfig, DEFAULT_ACL_CONFIG, type ServerConfig } from '@lictor/server/internal';
+import type { FaultPlan } from '../fault-plan.ts';
 import { rpcAddressOf, type VirtualNetwork } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
-import type { FaultPlan } from '../fault-plan.ts';
 import { Machine } from './machine.ts';
-import { ServerProcess, type ProcessDeps } from './process.ts';
+import { type ProcessDeps, ServerProcess } from './process.ts';
 
 export const ELECTION_TIMEOUT_MS = 1000;
 export const RAFT_TIMING = { heartbeatMs: 100, electionTimeoutMs: ELECTION_TIMEOUT_MS, leaseMs: 500 } as const;

@@ -1,9 +1,9 @@
-import { type Random, randomUuid } from '@lictor/protocol';
-import type { DiskFault, DiskDeps } from '../disk/disk-deps.ts';
+import { type Random, randomUuid } from '@lictor/base';
+import type { DiskDeps, DiskFault } from '../disk/disk-deps.ts';
 import { VirtualFiles } from '../disk/virtual-files.ts';
 import { VirtualLogDisk } from '../disk/virtual-log-disk.ts';
-import { createMachineClock, type MachineClock } from '../time/server-clock.ts';
 import type { Owner, Scheduler } from '../time/scheduler.ts';
+import { createMachineClock, type MachineClock } from '../time/server-clock.ts';
 
 export interface DiskTiming {
   /** The maximum duration of one disk operation. */

@@ -1,5 +1,4 @@
-import { messageOf } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { messageOf, type Random } from '@lictor/base';
 import { rpcAddressOf } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import type { Cluster } from './cluster.ts';

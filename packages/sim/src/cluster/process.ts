@@ -1,11 +1,10 @@
-import { type Random, silentMetrics, type Logger } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
-import { DiskLogStore, FileSnapshotStore, type LogStore } from '@lictor/raft';
-import { createServer, type Server, type ServerConfig } from '@lictor/server';
+import { type Logger, type Random, seededRandom, silentMetrics } from '@lictor/base';
+import { DiskLogStore, FileSnapshotStore, type LogStore } from '@lictor/raft/internal';
+import { createServer, type Server, type ServerConfig } from '@lictor/server/internal';
 import { serverNetwork } from '../network/server-network.ts';
 import { createHost, detach, type Host, type VirtualNetwork } from '../network/virtual-network.ts';
-import { ServerClock } from '../time/server-clock.ts';
 import type { Event, Owner } from '../time/scheduler.ts';
+import { ServerClock } from '../time/server-clock.ts';
 import type { Machine } from './machine.ts';
 
 export interface ProcessDeps {

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 
 export const DISK_FAULTS = ['ENOSPC', 'ENOSPC', 'EIO', 'EIO', 'EDQUOT', 'EROFS', 'EMFILE'] as const;
 export type DiskFault = (typeof DISK_FAULTS)[number];

@@ -1,6 +1,5 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import type { SnapshotFile, SnapshotFiles } from '@lictor/raft';
+import { type Random, randomInteger } from '@lictor/base';
+import type { SnapshotFile, SnapshotFiles } from '@lictor/raft/internal';
 import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
 
 interface Inode {

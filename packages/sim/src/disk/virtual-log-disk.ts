@@ -1,6 +1,5 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
-import type { LogDisk, RecordBatch, StoredRecord } from '@lictor/raft';
+import { type Random, randomInteger } from '@lictor/base';
+import type { LogDisk, RecordBatch, StoredRecord } from '@lictor/raft/internal';
 import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
 
 interface Write {

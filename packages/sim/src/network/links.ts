@@ -1,4 +1,4 @@
-import { type Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 
 export interface LinkConditions {
   /** The maximum delay of most messages, and of one in ten. */

@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError } from '@lictor/protocol';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import {
   decodeError,
   decodeRequest,

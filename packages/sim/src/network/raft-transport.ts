@@ -1,5 +1,12 @@
-import type { Message, NodeId, SnapshotRequest, StoredSnapshot, Transport } from '@lictor/raft';
-import { decodeFrame, encodeFrame } from '@lictor/raft/internal';
+import {
+  decodeFrame,
+  encodeFrame,
+  type Message,
+  type NodeId,
+  type SnapshotRequest,
+  type StoredSnapshot,
+  type Transport,
+} from '@lictor/raft/internal';
 import { type Host, hostAt, slotOf, type VirtualNetwork } from './virtual-network.ts';
 
 /** The maximum time until a sender notices that the receiver of a snapshot is gone. */

@@ -1,13 +1,14 @@
-import { type Clock, LictorError, type Logger } from '@lictor/protocol';
-import type { ServerConfig } from '@lictor/server';
+import type { Clock, Logger } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import {
   type ClusterNetwork,
   decodeHeartbeat,
   encodeHeartbeat,
-  type ServerHeartbeat,
   type HeartbeatTransport,
   selfRecord,
+  type ServerConfig,
   ServerDiscovery,
+  type ServerHeartbeat,
   withLiveAddresses,
 } from '@lictor/server/internal';
 import { peerCalls } from './peer-calls.ts';

@@ -1,6 +1,6 @@
-import type { Random } from '@lictor/protocol';
-import type { Message, TransportHandler } from '@lictor/raft';
-import type { ServerHeartbeat, ServedCall } from '@lictor/server/internal';
+import type { Random } from '@lictor/base';
+import type { Message, TransportHandler } from '@lictor/raft/internal';
+import type { ServedCall, ServerHeartbeat } from '@lictor/server/internal';
 import type { Owner, Scheduler } from '../time/scheduler.ts';
 import type { Links } from './links.ts';
 

@@ -1,5 +1,4 @@
-import type { KvEntry } from '@lictor/protocol';
-import type { ReadReply } from '@lictor/protocol/internal';
+import type { KvEntry, ReadReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import { sameRow, type Version } from './kv-history.ts';
 import type { Reference } from './reference.ts';

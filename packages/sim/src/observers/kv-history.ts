@@ -1,4 +1,4 @@
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import { kvTable, sessionsTable, type StateStore } from '@lictor/server/internal';
 
 /** The state of a key from `index` on; null if it does not exist. */

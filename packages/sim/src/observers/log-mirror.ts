@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { Entry, HardState, LogStore, StoredLog } from '@lictor/raft';
+import type { Entry, HardState, LogStore, StoredLog } from '@lictor/raft/internal';
 
 /** An entry as the observer remembers it. */
 export interface MirroredEntry {

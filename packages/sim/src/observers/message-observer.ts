@@ -1,4 +1,4 @@
-import type { AppendRequest, Message } from '@lictor/raft';
+import type { AppendRequest, Message } from '@lictor/raft/internal';
 import type { ServerHeartbeat } from '@lictor/server/internal';
 import type { Host, MessageObserver } from '../network/virtual-network.ts';
 import type { LogMirror } from './log-mirror.ts';

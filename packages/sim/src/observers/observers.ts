@@ -1,5 +1,4 @@
-import { messageOf } from '@lictor/base';
-import type { LogFields, Logger, LogLevel } from '@lictor/protocol';
+import { type LogFields, type Logger, type LogLevel, messageOf } from '@lictor/base';
 import type { StateStore } from '@lictor/server/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Host } from '../network/virtual-network.ts';

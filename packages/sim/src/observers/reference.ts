@@ -1,5 +1,6 @@
-import { type Clock, type Session, silentLogger, silentMetrics } from '@lictor/protocol';
-import type { Entry } from '@lictor/raft';
+import { type Clock, silentLogger, silentMetrics } from '@lictor/base';
+import type { Session } from '@lictor/protocol/internal';
+import type { Entry } from '@lictor/raft/internal';
 import { COMMAND_HANDLERS, decodeCommand, Fsm, RaftStateMachine, sessionsTable, StateStore } from '@lictor/server/internal';
 import { KvHistory } from './kv-history.ts';
 import type { LogMirror, MirroredEntry } from './log-mirror.ts';

@@ -1,4 +1,4 @@
-import type { Timer } from '@lictor/protocol';
+import type { Timer } from '@lictor/base';
 import { EventHeap, type Timed } from './event-heap.ts';
 import { realTurn } from './event-loop.ts';
 import { Trace } from './trace.ts';

@@ -1,4 +1,4 @@
-import type { Clock, Random, Timer } from '@lictor/protocol';
+import type { Clock, Random, Timer } from '@lictor/base';
 import type { Owner, Scheduler } from './scheduler.ts';
 
 /** The clock of a machine. It drifts, and its wall clock is wrong and can jump. */

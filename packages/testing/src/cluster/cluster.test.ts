@@ -1,7 +1,6 @@
-import { createServer as createHttpServer } from 'node:http';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { createServer as createHttpServer } from 'node:http';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { until } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type ClusterOptions, type LocalCluster, startCluster } from './index.ts';

@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type ClusterOptions, type LocalCluster, ManualClock, startCluster, type TestAgent } from './index.ts';
 

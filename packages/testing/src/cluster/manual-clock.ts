@@ -1,6 +1,6 @@
-import type { SystemAdapters } from '@lictor/agent';
-import type { Clock, Timer } from '@lictor/protocol';
-import { SteadyClock } from '@lictor/protocol/testing';
+import type { SystemAdapters } from '@lictor/agent/internal';
+import type { Clock, Timer } from '@lictor/base';
+import { SteadyClock } from '@lictor/base/testing';
 
 type RaftStorage = Parameters<SystemAdapters['wrapStorage']>[0];
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, SteadyClock } from '@lictor/protocol/testing';
+import { freePorts, SteadyClock } from '@lictor/base/testing';
 import { isInCatalog } from '../readiness.ts';
 import { aclConfig, agentConfig, type AgentPorts } from './agent-config.ts';
 import { Faults, relayCount } from './faults/index.ts';

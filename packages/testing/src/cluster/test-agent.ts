@@ -1,9 +1,8 @@
-import { type EmbeddedAgent, type SystemAdapters, type ServerTiming, startEmbeddedAgent } from '@lictor/agent';
+import { type EmbeddedAgent, type ServerTiming, startEmbeddedAgent, type SystemAdapters } from '@lictor/agent/internal';
+import { type Clock, silentLogger, silentMetrics } from '@lictor/base';
+import { freePort, systemRandom } from '@lictor/base/system';
+import { createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy/internal';
 import { createClient, type LictorClient } from '@lictor/sdk';
-import { freePort } from '@lictor/protocol/testing';
-import { type Clock, silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import { createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy';
 
 /** Timing for servers on one machine: they find each other at once and elect a leader within a fraction of a second. */
 export const QUICK_TIMING: ServerTiming = {

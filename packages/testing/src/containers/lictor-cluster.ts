@@ -1,4 +1,4 @@
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import type { StartedNetwork } from 'testcontainers';
 import { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer } from '../credentials/agent-tls.ts';
 import { createGossipKey } from '../credentials/gossip-key.ts';

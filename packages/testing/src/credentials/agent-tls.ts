@@ -1,6 +1,14 @@
-import { buildLeaf, buildRoot, generatePrivateKey, parseCertificate, type PrivateKey, type SpiffeId } from '@lictor/pki';
-import { publicKeyOf, trustDomainOf } from '@lictor/pki/internal';
-import { type Clock, type Random, randomUuid } from '@lictor/protocol';
+import { type Clock, type Random, randomUuid } from '@lictor/base';
+import {
+  buildLeaf,
+  buildRoot,
+  generatePrivateKey,
+  parseCertificate,
+  type PrivateKey,
+  publicKeyOf,
+  type SpiffeId,
+  trustDomainOf,
+} from '@lictor/pki/internal';
 
 /** The certificates and key of one agent for `tls.defaults`, in PEM. */
 export interface AgentTls {

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { seededRandom } from '@lictor/protocol/testing';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { seededRandom } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { describe, expect, it } from 'vitest';
 import { createAgentTlsIssuer } from './agent-tls.ts';
 import { createGossipKey } from './gossip-key.ts';

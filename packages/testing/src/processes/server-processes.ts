@@ -1,6 +1,6 @@
-import { freePorts } from '@lictor/protocol/testing';
-import { AgentProcess } from './agent-process.ts';
+import { freePorts } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
+import { AgentProcess } from './agent-process.ts';
 
 const PORTS_EACH = 3;
 const READY_MS = 60_000;

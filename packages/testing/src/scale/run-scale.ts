@@ -1,14 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type EmbeddedAgent, startEmbeddedAgent } from '@lictor/agent';
+import { type EmbeddedAgent, startEmbeddedAgent } from '@lictor/agent/internal';
+import { freePorts } from '@lictor/base/testing';
 import { createClient, type LictorClient } from '@lictor/sdk';
-import { freePorts } from '@lictor/protocol/testing';
+import { until } from '@lictor/test-kit';
 import type { AgentProcess } from '../processes/agent-process.ts';
 import { agentPorts, leaderOf, plainAgentHcl, planProcesses } from '../processes/server-processes.ts';
-import { until } from '@lictor/test-kit';
 import { Arrivals, type Spread } from './arrivals.ts';
-import { type SidecarUpdate, Sidecar } from './sidecars.ts';
+import { Sidecar, type SidecarUpdate } from './sidecars.ts';
 
 export interface ScaleOptions {
   /** The number of servers, each in its own process. */

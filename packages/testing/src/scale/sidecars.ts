@@ -1,6 +1,6 @@
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createAgentControlPlane, createProxy, type ControlPlane, type Proxy } from '@lictor/proxy';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { type ControlPlane, createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy/internal';
 import { createClient, type LictorClient } from '@lictor/sdk';
 
 /** A value that a sidecar has read. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { messageOf } from '@lictor/base';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 
 /** The number of a load's operations so far. */

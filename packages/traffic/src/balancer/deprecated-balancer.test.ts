@@ -1,6 +1,6 @@
+import { seededRandom } from '@lictor/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '@lictor/protocol/testing';
 import { Balancer } from './deprecated-balancer.ts';
 import type { Instance } from './instance.ts';
 

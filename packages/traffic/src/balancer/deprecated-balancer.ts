@@ -1,5 +1,4 @@
-import { longestBackoffMs, randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { longestBackoffMs, type Random, randomInteger } from '@lictor/base';
 import type { Instance, InstanceLoad } from './instance.ts';
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */

@@ -1,5 +1,4 @@
-import { hashText } from '@lictor/base';
-import { seededRandom } from '@lictor/protocol/testing';
+import { hashText, seededRandom } from '@lictor/base';
 import { expect, it } from 'vitest';
 import { createPicker } from './policies.ts';
 

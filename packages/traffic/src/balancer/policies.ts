@@ -1,5 +1,5 @@
-import { HASH_RANGE, hashText, rehash, randomInteger } from '@lictor/base';
-import type { ChainLoadBalancer, Random } from '@lictor/protocol';
+import { HASH_RANGE, hashText, type Random, randomInteger, rehash } from '@lictor/base';
+import type { ChainLoadBalancer } from '@lictor/protocol/internal';
 
 export interface Candidate {
   readonly address: string;

@@ -1,7 +1,7 @@
+import type { Clock } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { chainBehind, createHostTable, edgeUpstreamId, withoutPort } from '@lictor/mesh/internal';
-import type { Clock, RouteMatch } from '@lictor/protocol';
-import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
+import type { EdgeBackend, EdgeListener, EdgeRule, RouteMatch } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { type LocalReply, replyLocally, stack } from '../http/local-reply.ts';
@@ -11,7 +11,7 @@ import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
 import { redirectHandler } from '../outbound/redirect.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
-import { type EdgeSettings, edgeFilters } from './request-filters.ts';
+import { edgeFilters, type EdgeSettings } from './request-filters.ts';
 
 export interface EdgeHandlerDeps extends EdgeSettings, Omit<HeaderContext, 'clock'> {
   /** The time for variables in the headers of the gateway's own answers. Default: the system's. */

@@ -1,11 +1,11 @@
+import type { Random } from '@lictor/base';
 import { EDGE_LIMITS, HIDDEN_DOT_SEGMENT, meshSchema } from '@lictor/mesh/internal';
-import { type ConfigEntry, decode, type Random } from '@lictor/protocol';
-import type { EdgeListener } from '@lictor/protocol/internal';
+import { type ConfigEntry, decode, type EdgeListener } from '@lictor/protocol/internal';
 import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';
 import { removeHeader, setHeader } from '../http/headers.ts';
 import { headerLines, pathOf } from '../http/read-request.ts';
 import { EXTERNAL_ADDRESS, stripInternalHeaders } from '../inbound/internal-headers.ts';
-import { normalisePath, filterUnderscores } from '../inbound/normalise.ts';
+import { filterUnderscores, normalisePath } from '../inbound/normalise.ts';
 import { badRequest, type RequestFilter } from '../inbound/request-filter.ts';
 
 export interface EdgeSettings {

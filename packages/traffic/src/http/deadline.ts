@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 
 export const NEVER = Number.POSITIVE_INFINITY;
 /** How long a server waits for a client that has stopped reading or sending. */

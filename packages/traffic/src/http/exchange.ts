@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Decision } from '@lictor/mesh';
+import type { Decision } from '@lictor/mesh/internal';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { HeaderList } from './headers.ts';
 

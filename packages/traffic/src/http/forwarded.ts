@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { HttpRequest } from './exchange.ts';
 import { getHeader, setHeader } from './headers.ts';
 

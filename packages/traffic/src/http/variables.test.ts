@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
+import { seededRandom } from '@lictor/base';
 import { parseFormat } from '@lictor/mesh/internal';
-import { seededRandom } from '@lictor/protocol/testing';
 import { expect, it } from 'vitest';
 import { type HttpRequest, RequestNotes } from './exchange.ts';
 import { compileVariable } from './variables.ts';

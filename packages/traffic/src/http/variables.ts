@@ -1,8 +1,7 @@
 import { hostname } from 'node:os';
 import { TLSSocket } from 'node:tls';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, type Random } from '@lictor/base';
 import type { FormatVariable } from '@lictor/mesh/internal';
-import type { Random } from '@lictor/protocol';
 import type { HttpRequest } from './exchange.ts';
 import { compileTimeFormat } from './format-time.ts';
 import { RequestIds } from './forwarded.ts';

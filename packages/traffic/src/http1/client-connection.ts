@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { Deadline, NEVER } from '../http/deadline.ts';
 import type { BodySink, HttpFailure } from '../http/exchange.ts';
 import { MAX_HEADER_BYTES } from '../http/header-limits.ts';
 import type { HeaderList } from '../http/headers.ts';
 import type { Http1ClientExchange } from './client-exchange.ts';
-import { Deadline, NEVER } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { RESPONSES } from './dialects.ts';
 import { Encoder } from './encoder.ts';

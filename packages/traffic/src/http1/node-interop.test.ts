@@ -5,15 +5,15 @@ import {
   type ClientRequest,
   createServer,
   type IncomingMessage,
+  request,
   type RequestListener,
   type RequestOptions,
-  request,
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTcpServer, type Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { Dial, HttpHandler } from '../http/exchange.ts';
 import { createHttp1Pool } from './pool.ts';

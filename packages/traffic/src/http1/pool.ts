@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD } from '../http/local-reply.ts';
-import { Http1ClientConnection, type ConnectionOwner, invalidRequest } from './client-connection.ts';
+import { type ConnectionOwner, Http1ClientConnection, invalidRequest } from './client-connection.ts';
 import { Http1ClientExchange } from './client-exchange.ts';
 
 export interface Http1PoolOptions {

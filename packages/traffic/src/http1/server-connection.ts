@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
+import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import type { HeaderLimit } from '../http/header-limits.ts';
 import type { HeaderList } from '../http/headers.ts';
-import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { REQUESTS } from './dialects.ts';
 import { type EncodedHead, encodeResponseHead } from './encode-head.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { Deadline, NEVER } from '../http/deadline.ts';
 import type { HttpFailure } from '../http/exchange.ts';
 import type { ClientExchange } from './client-exchange.ts';

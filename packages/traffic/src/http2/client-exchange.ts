@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import type { BodySink, HttpFailure, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { endsWithHead } from '../http1/syntax.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { replyLocally } from '../http/local-reply.ts';
 import { CANCEL, END_STREAM_FLAG, INTERNAL_ERROR, NO_ERROR } from './core/frame.ts';

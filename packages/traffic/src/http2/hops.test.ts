@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpHandler, HttpPool } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';

@@ -2,11 +2,12 @@ import { once } from 'node:events';
 import { createServer as createHttp1Server } from 'node:http';
 import { createServer, type ServerHttp2Stream, type Settings } from 'node:http2';
 import { createServer as createTcpServer } from 'node:net';
-import { FakeClock, freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpPool, HttpRequest } from '../http/exchange.ts';
-import type { Http2PoolOptions } from './pool.ts';
 import { CANCEL, INTERNAL_ERROR, NO_ERROR, REFUSED_STREAM } from './core/frame.ts';
+import type { Http2PoolOptions } from './pool.ts';
 import { closeOf, ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
 
 const POST = { method: 'POST', hasBody: true };

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { TransientMap } from '../http/transient-map.ts';

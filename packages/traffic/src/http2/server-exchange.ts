@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import {
   type BodySink,

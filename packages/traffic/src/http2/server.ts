@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream';
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { Caller, HttpFailure, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import type { HeaderLimit } from '../http/header-limits.ts';
 import { ServerSession, type ServerSessionOwner } from './core/server-session.ts';
 import { MAX_STREAMS } from './core/session.ts';
 import type { Stream, StreamHandler } from './core/stream.ts';
-import { ServerExchange, type Http2ServerLink } from './server-exchange.ts';
+import { type Http2ServerLink, ServerExchange } from './server-exchange.ts';
 import { Wire } from './wire.ts';
 
 /** The options of `serveHttp`. They apply to HTTP/1 too, except for `maxStreams`. */

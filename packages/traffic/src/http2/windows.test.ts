@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createTcpServer, type Socket } from 'node:net';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
 

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import { Deadline, NEVER } from '../http/deadline.ts';
 import { attachSocket, type SocketHandler } from '../http1/socket.ts';
 import { Outbox } from '../relay/outbox.ts';

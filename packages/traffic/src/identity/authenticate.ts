@@ -1,8 +1,16 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { messageOf } from '@lictor/base';
-import { formatSpiffeId, type MeshGatewaySpiffeId, type ServiceSpiffeId, type SpiffeId, type TrustBundle, verifyPeer } from '@lictor/pki';
-import { DEFAULT_PARTITION, sameSpiffeId } from '@lictor/pki/internal';
+import {
+  DEFAULT_PARTITION,
+  formatSpiffeId,
+  type MeshGatewaySpiffeId,
+  sameSpiffeId,
+  type ServiceSpiffeId,
+  type SpiffeId,
+  type TrustBundle,
+  verifyPeer,
+} from '@lictor/pki/internal';
 import { DEFAULT_NAMESPACE, isSameName } from '@lictor/protocol/internal';
 import type { Credentials } from './credentials.ts';
 

@@ -1,8 +1,8 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import type { CaRoots, ConfigEntry, IssuedCert } from '@lictor/protocol';
-import { TrustBundle } from '@lictor/pki';
+import { TrustBundle } from '@lictor/pki/internal';
+import type { CaRoots, ConfigEntry, IssuedCert } from '@lictor/protocol/internal';
 import { type MeshTls, parseMeshTls } from './mesh-tls.ts';
 import { NO_PEER_TRUST, type PeerTrust } from './peer-trust.ts';
 

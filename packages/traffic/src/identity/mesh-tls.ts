@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { type Mesh, meshSchema } from '@lictor/mesh/internal';
-import { type ConfigEntry, decode, type schema } from '@lictor/protocol';
+import { type ConfigEntry, decode, type schema } from '@lictor/protocol/internal';
 
 /** The TLS settings of the mesh entry, in Node's terms. */
 export interface MeshTls {

@@ -1,8 +1,7 @@
+import type { SpiffeId } from '@lictor/pki/internal';
 import { createTestCa, type TestCa } from '@lictor/pki/testing';
-import { caRoot } from '@lictor/protocol/internal';
+import { caRoot, decode, type IssuedCert } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { decode, type IssuedCert } from '@lictor/protocol';
-import type { SpiffeId } from '@lictor/pki';
 import { type AuthenticatedPeer, reauthenticate } from './authenticate.ts';
 import { CredentialStore } from './credentials.ts';
 

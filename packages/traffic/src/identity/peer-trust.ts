@@ -1,6 +1,5 @@
 import { isHttpLike, meshGatewayUri } from '@lictor/mesh/internal';
-import type { PeerTrustBundle } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { PeerTrustBundle, ProxySnapshot } from '@lictor/protocol/internal';
 
 /** The identities that a proxy trusts besides the services of its own cluster. */
 export interface PeerTrust {

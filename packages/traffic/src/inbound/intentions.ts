@@ -1,18 +1,19 @@
 import {
+  canonicalisePath,
   canonicaliseRequest,
   type CanonicalRequest,
   type CompiledIntentions,
   compileIntentions,
   type Decision,
+  hasPathRule,
   type IntentionSource,
-} from '@lictor/mesh';
-import { canonicalisePath, hasPathRule } from '@lictor/mesh/internal';
+} from '@lictor/mesh/internal';
 import type { InboundSnapshot } from '@lictor/protocol/internal';
 import type { HttpRequest } from '../http/exchange.ts';
 import type { LocalReply } from '../http/local-reply.ts';
+import { pathOf } from '../http/read-request.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { JwtResult } from './jwt/providers.ts';
-import { pathOf } from '../http/read-request.ts';
 import type { Normalization } from './normalise.ts';
 import { badRequest } from './request-filter.ts';
 

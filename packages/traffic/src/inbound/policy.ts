@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@lictor/base';
 import { meshSchema, rateLimitsSchema } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
+import { decode, type InboundSnapshot, type ProxySnapshot } from '@lictor/protocol/internal';
 import type { Counters } from '../counters/counter.ts';
 import { completeHeaders, RequestIds } from '../http/forwarded.ts';
 import { forwardClientCert } from './client-cert.ts';
@@ -10,7 +9,7 @@ import { Intentions } from './intentions.ts';
 import { stripInternalHeaders } from './internal-headers.ts';
 import type { KeyCacheDeps } from './jwt/key-cache.ts';
 import { JwtProviders } from './jwt/providers.ts';
-import { normalisePath, filterUnderscores } from './normalise.ts';
+import { filterUnderscores, normalisePath } from './normalise.ts';
 import { type InboundLimits, limitRate } from './rate-limit.ts';
 import { adoptRelayedCaller } from './relayed-caller.ts';
 import type { RequestFilter } from './request-filter.ts';

@@ -1,11 +1,10 @@
-import { FULL_BUCKET, TokenBucket } from '@lictor/base';
+import { type Clock, FULL_BUCKET, TokenBucket } from '@lictor/base';
 import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh/internal';
-import type { Clock } from '@lictor/protocol';
 import { foldName } from '@lictor/protocol/internal';
 import type { Counter, Counters } from '../counters/counter.ts';
 import type { LocalReply } from '../http/local-reply.ts';
-import { qualifiedNameOf } from '../identity/authenticate.ts';
 import { pathOf } from '../http/read-request.ts';
+import { qualifiedNameOf } from '../identity/authenticate.ts';
 import type { RequestFilter } from './request-filter.ts';
 
 interface Rate {

@@ -1,7 +1,6 @@
 import { CLIENT_CERT_HEADER, RELAYED_CALLER_PREFIX } from '@lictor/mesh/internal';
 import { DEFAULT_PARTITION, maybeParseSpiffeId } from '@lictor/pki/internal';
-import type { PeerTrustBundle } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import { DEFAULT_NAMESPACE, type PeerTrustBundle } from '@lictor/protocol/internal';
 import { headerLines } from '../http/read-request.ts';
 import type { RequestFilter } from './request-filter.ts';
 

@@ -1,6 +1,5 @@
-import type { Decision } from '@lictor/mesh';
-import { type AuditLog, type CallFacts, type EdgeTally, outcomeOf, Tap, type TrafficMeter } from '@lictor/mesh/internal';
-import type { Clock, Logger, Random } from '@lictor/protocol';
+import type { Clock, Logger, Random } from '@lictor/base';
+import { type AuditLog, type CallFacts, type Decision, type EdgeTally, outcomeOf, Tap, type TrafficMeter } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';

@@ -1,5 +1,5 @@
-import { type Logger, parseDuration } from '@lictor/protocol';
-import type { InboundSnapshot } from '@lictor/protocol/internal';
+import type { Logger } from '@lictor/base';
+import { type InboundSnapshot, parseDuration } from '@lictor/protocol/internal';
 
 /** The largest value of a setting. It is the longest delay of Node's timers, about 24 days in milliseconds. */
 const MAX_VALUE = 2 ** 31 - 1;

@@ -1,10 +1,8 @@
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { lazyPromise, messageOf } from '@lictor/base';
-import { parseCertificate } from '@lictor/pki';
-import { Trust } from '@lictor/pki/internal';
-import { type Clock, Secret } from '@lictor/protocol';
-import type { BackendSettings, BackendTls } from '@lictor/protocol/internal';
+import { type Clock, lazyPromise, messageOf } from '@lictor/base';
+import { parseCertificate, Trust } from '@lictor/pki/internal';
+import { type BackendSettings, type BackendTls, Secret } from '@lictor/protocol/internal';
 import type { HttpFailure, HttpPool } from '../http/exchange.ts';
 import { dialApplication } from './dial-application.ts';
 import { createPool, type Destination, type Transport } from './transport.ts';

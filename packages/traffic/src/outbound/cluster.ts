@@ -1,6 +1,6 @@
-import { randomInteger } from '@lictor/base';
+import { type Clock, type Logger, type Random, randomInteger } from '@lictor/base';
 import type { OutlierPolicy } from '@lictor/mesh/internal';
-import type { ChainLoadBalancer, ChainTarget, Clock, Logger, Random } from '@lictor/protocol';
+import type { ChainLoadBalancer, ChainTarget } from '@lictor/protocol/internal';
 import { createPicker, type Picker } from '../balancer/policies.ts';
 import type { Counter, Counters } from '../counters/counter.ts';
 import { CallQueue } from './call-queue.ts';

@@ -1,11 +1,17 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@lictor/mesh/internal';
-import { type ChainTarget, parseDuration, type ResolverNode } from '@lictor/protocol';
-import { foldName, type MeshEndpoint, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import {
+  type ChainTarget,
+  foldName,
+  type MeshEndpoint,
+  parseDuration,
+  type ResolverNode,
+  type UpstreamSnapshot,
+} from '@lictor/protocol/internal';
 import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instance.ts';
 import type { Counter } from '../counters/counter.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
-import { endpointTiers, type Origin, emptyReasonOf } from './tiers.ts';
+import { emptyReasonOf, endpointTiers, type Origin } from './tiers.ts';
 
 export interface TargetStatus {
   readonly id: string;

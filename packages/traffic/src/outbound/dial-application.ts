@@ -1,7 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { joinHostPort } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, joinHostPort } from '@lictor/base';
 import type { CancelDial } from './dial-cluster.ts';
 
 export interface ApplicationAddress {

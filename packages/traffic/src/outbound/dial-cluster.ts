@@ -1,6 +1,6 @@
-import type { Timer } from '@lictor/protocol';
+import type { Timer } from '@lictor/base';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
-import { type HostChoice, type Cluster, type ClusterName, EMPTY_WAIT_MS } from './cluster.ts';
+import { type Cluster, type ClusterName, EMPTY_WAIT_MS, type HostChoice } from './cluster.ts';
 import type { Host } from './host.ts';
 import { NO_CHAIN } from './layers.ts';
 

@@ -1,8 +1,6 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { joinHostPort } from '@lictor/base';
-import { DEFAULT_PARTITION } from '@lictor/pki/internal';
-import type { Clock } from '@lictor/protocol';
-import type { SpiffeId } from '@lictor/pki';
+import { type Clock, joinHostPort } from '@lictor/base';
+import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki/internal';
 import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';

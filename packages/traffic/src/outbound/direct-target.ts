@@ -1,11 +1,10 @@
 import { readUpstreamSettings } from '@lictor/mesh/internal';
-import type { ChainLoadBalancer } from '@lictor/protocol';
-import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
+import type { ChainLoadBalancer, MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
 import type { Refusal } from '../relay/refusal.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters } from './clusters.ts';
-import { type CancelDial, type Dialed, type Dialer, dialCluster } from './dial-cluster.ts';
+import { type CancelDial, dialCluster, type Dialed, type Dialer } from './dial-cluster.ts';
 import { forwardTo } from './forward.ts';
 import { hashLayer } from './hash-request.ts';
 import { noChain } from './layers.ts';

@@ -1,5 +1,5 @@
+import type { Clock, Random } from '@lictor/base';
 import type { Faults } from '@lictor/mesh/internal';
-import type { Clock, Random } from '@lictor/protocol';
 import type { BodySink, HttpFailure, HttpLayer, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
 import { BodyBuffer } from './body-buffer.ts';

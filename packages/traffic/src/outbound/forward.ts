@@ -1,11 +1,11 @@
-import { backoffMs } from '@lictor/base';
-import type { ChainTarget, Timer } from '@lictor/protocol';
+import { backoffMs, type Timer } from '@lictor/base';
+import type { ChainTarget } from '@lictor/protocol/internal';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { Attempt, type AttemptOwner } from './attempt.ts';
 import { BodyBuffer } from './body-buffer.ts';
-import { type HostChoice, type Cluster, EMPTY_WAIT_MS } from './cluster.ts';
+import { type Cluster, EMPTY_WAIT_MS, type HostChoice } from './cluster.ts';
 import type { Host } from './host.ts';
 import { isSafeToRetry, MAX_SAFE_RETRIES, RETRY_BACKOFF, retryBudget, type RetryPolicy } from './retry-policy.ts';
 

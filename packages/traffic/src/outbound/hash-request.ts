@@ -1,7 +1,6 @@
-import { hashText } from '@lictor/base';
+import { hashText, type Random } from '@lictor/base';
 import { NS_PER_MS, type Warn } from '@lictor/mesh/internal';
-import type { ChainLoadBalancer, Random } from '@lictor/protocol';
-import { HTTP_TOKEN } from '@lictor/protocol/internal';
+import { type ChainLoadBalancer, HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
 import { headerLines, queryValue, requestHeaderValues } from '../http/read-request.ts';

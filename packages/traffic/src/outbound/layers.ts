@@ -1,5 +1,11 @@
 import { type Faults, NS_PER_MS, routeRedirectOf } from '@lictor/mesh/internal';
-import { type ChainDestination, type ChainLoadBalancer, type DiscoveryChain, parseDuration, type ServiceRoute } from '@lictor/protocol';
+import {
+  type ChainDestination,
+  type ChainLoadBalancer,
+  type DiscoveryChain,
+  parseDuration,
+  type ServiceRoute,
+} from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';

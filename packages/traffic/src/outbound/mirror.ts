@@ -1,4 +1,4 @@
-import type { Clock, Random, Timer } from '@lictor/protocol';
+import type { Clock, Random, Timer } from '@lictor/base';
 import type { Counter } from '../counters/counter.ts';
 import { type BodySink, type HttpHandler, type HttpLayer, type HttpRequest, RequestNotes, type ResponseSink } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';

@@ -1,7 +1,6 @@
-import { joinHostPort } from '@lictor/base';
+import { type Clock, joinHostPort } from '@lictor/base';
 import { parseFormat, type Warn } from '@lictor/mesh/internal';
-import type { ChainDestination, Clock, HeaderModifiers } from '@lictor/protocol';
-import { HTTP_TOKEN } from '@lictor/protocol/internal';
+import { type ChainDestination, type HeaderModifiers, HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { compileVariable, truncated, type VariableContext, type VariableSource } from '../http/variables.ts';

@@ -1,6 +1,5 @@
 import { withoutPort } from '@lictor/mesh/internal';
-import type { RouteMatch } from '@lictor/protocol';
-import type { EdgeRedirect } from '@lictor/protocol/internal';
+import type { EdgeRedirect, RouteMatch } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
 import { getHeader } from '../http/headers.ts';
 import { replyLocally, stack } from '../http/local-reply.ts';

@@ -1,5 +1,5 @@
 import type { Backoff } from '@lictor/base';
-import type { ServiceRoute } from '@lictor/protocol';
+import type { ServiceRoute } from '@lictor/protocol/internal';
 import { isGatewayError } from '../balancer/outlier.ts';
 import type { HttpFailure } from '../http/exchange.ts';
 import { getHeader, type HeaderList } from '../http/headers.ts';

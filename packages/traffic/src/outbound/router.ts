@@ -1,7 +1,6 @@
 import { messageOf } from '@lictor/base';
-import type { CanonicalRequest } from '@lictor/mesh';
-import { compileRouteMatch, spellRoutePath, type Warn } from '@lictor/mesh/internal';
-import type { ServiceRoute } from '@lictor/protocol';
+import { type CanonicalRequest, compileRouteMatch, spellRoutePath, type Warn } from '@lictor/mesh/internal';
+import type { ServiceRoute } from '@lictor/protocol/internal';
 import type { HttpHandler, HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { setHeader } from '../http/headers.ts';
 import { replyLocally } from '../http/local-reply.ts';

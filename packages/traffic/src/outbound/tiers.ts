@@ -1,6 +1,5 @@
 import { localityTiers, wantsGateway } from '@lictor/mesh/internal';
-import type { ChainTarget } from '@lictor/protocol';
-import type { MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
+import type { ChainTarget, MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 
 /** The datacenter and locality in which the caller runs. */
 export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { getHeader, type HeaderList } from '../http/headers.ts';
 import { DISCARD, failureReply, type LocalReply, replyLocally } from '../http/local-reply.ts';

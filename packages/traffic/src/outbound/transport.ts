@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { joinHostPort, messageOf } from '@lictor/base';
+import { type Clock, joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh/internal';
-import type { Clock, Logger } from '@lictor/protocol';
 import type { Instance } from '../balancer/instance.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
 import { createHttp1Pool } from '../http1/index.ts';

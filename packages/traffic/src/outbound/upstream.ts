@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { readUpstreamSettings } from '@lictor/mesh/internal';
-import { type DiscoveryChain, LictorError } from '@lictor/protocol';
-import type { UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type DiscoveryChain, LictorError, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { Counter } from '../counters/counter.ts';
@@ -11,7 +10,7 @@ import type { VariableContext } from '../http/variables.ts';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters, type OtherLoad, type TargetStatus } from './clusters.ts';
-import { type CancelDial, type Dialed, type Dialer, dialCluster } from './dial-cluster.ts';
+import { type CancelDial, dialCluster, type Dialed, type Dialer } from './dial-cluster.ts';
 import { chainHandler, noChain, upstreamHandler } from './layers.ts';
 import { lacksGateway, type Origin } from './tiers.ts';
 import type { Transport } from './transport.ts';

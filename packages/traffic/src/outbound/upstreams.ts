@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Random } from '@lictor/protocol';
+import type { Random } from '@lictor/base';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';

@@ -1,4 +1,4 @@
-import { TrustBundle } from '@lictor/pki';
+import { TrustBundle } from '@lictor/pki/internal';
 import { describe, expect, it } from 'vitest';
 import { type AuthenticatedPeer, qualifiedNameOf } from '../identity/authenticate.ts';
 import { type OpenStream, StreamRegistry } from './registry.ts';

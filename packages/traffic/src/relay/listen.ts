@@ -1,7 +1,7 @@
 import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect, type ListenOptions, type Server } from 'node:net';
+import type { Logger } from '@lictor/base';
 import { LISTEN_BACKLOG } from '@lictor/base/system';
-import type { Logger } from '@lictor/protocol';
 
 export interface ListenAddress {
   readonly host: string;

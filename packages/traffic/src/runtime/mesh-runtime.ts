@@ -1,7 +1,6 @@
-import { messageOf } from '@lictor/base';
-import type { Decision } from '@lictor/mesh';
-import type { CaRoots, IssuedCert, Timer } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { messageOf, type Timer } from '@lictor/base';
+import type { Decision } from '@lictor/mesh/internal';
+import type { CaRoots, IssuedCert, ProxySnapshot } from '@lictor/protocol/internal';
 import { type AuthenticatedPeer, reauthenticate } from '../identity/authenticate.ts';
 import { type Credentials, CredentialStore } from '../identity/credentials.ts';
 import { type LeafHealth, leafHealth, usableCredentials } from '../identity/expiry.ts';

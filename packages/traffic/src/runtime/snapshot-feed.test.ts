@@ -1,7 +1,7 @@
 import { EventEmitter, on } from 'node:events';
-import { messageOf } from '@lictor/base';
+import { messageOf, seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { snapshotOf } from '../outbound/testing/snapshot.ts';
 import { SnapshotFeed } from './snapshot-feed.ts';

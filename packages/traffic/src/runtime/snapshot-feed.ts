@@ -1,5 +1,4 @@
-import { type Backoff, backoffMs, messageOf } from '@lictor/base';
-import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
+import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
 import { type ProxySnapshot, type ProxySnapshotRequest, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 
 /** Where snapshots come from: the local agent, a server, or another thread. */

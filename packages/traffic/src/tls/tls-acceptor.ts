@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
-import { createServer, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
-import { messageOf } from '@lictor/base';
-import type { Clock, Timer } from '@lictor/protocol';
+import { createServer, type Server, type TlsOptions, type TLSSocket } from 'node:tls';
+import { type Clock, messageOf, type Timer } from '@lictor/base';
 import { type Counter, OWN_COUNTERS } from '../counters/counter.ts';
 import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
 

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 import { readVerdict, VERDICT_PROTOCOL } from './verdict.ts';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 
 /**

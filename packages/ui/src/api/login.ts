@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { AclAuthMethod, AclToken } from '@lictor/protocol';
+import type { AclAuthMethod, AclToken } from '@lictor/protocol/internal';
 import { signal } from '@preact/signals';
 import { linkIn, redirect } from './location.ts';
 import { askAgent, inDatacenter } from './request.ts';

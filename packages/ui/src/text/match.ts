@@ -1,4 +1,4 @@
-import type { IntentionHeaderMatch, RouteMatch } from '@lictor/protocol';
+import type { IntentionHeaderMatch, RouteMatch } from '@lictor/protocol/internal';
 
 export const VALUE_TESTS = { Exact: 'is', Prefix: 'starts with', Suffix: 'ends with', Contains: 'contains', Regex: 'matches' } as const;
 export const PATH_TESTS = { PathPrefix: 'starts with', PathExact: 'is', PathRegex: 'matches' } as const;

@@ -1,5 +1,5 @@
 // These addresses of Consul's UI cannot be translated without asking the agent.
-import type { CheckServiceNode, Intention } from '@lictor/protocol';
+import type { CheckServiceNode, Intention } from '@lictor/protocol/internal';
 import { useLayoutEffect } from 'preact/hooks';
 import { useLive } from '../api/live.ts';
 import { link, redirect } from '../api/location.ts';

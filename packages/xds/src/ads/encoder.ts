@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto';
 import { compactBytes, memoised, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { encodeMessageInSteps } from '../proto/encode-steps.ts';
 import {
   type Cluster,
   encodeField,
   loadProtoType,
-  RESOURCE_TYPES,
   type Resource,
+  RESOURCE_TYPES,
   type ResourceKind,
   resourceName,
   type Resources,

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ResourceKind } from '../proto/index.ts';
 import { combinedVersion } from './encoder.ts';
 import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, Rejection, ResourcesByName } from './types.ts';

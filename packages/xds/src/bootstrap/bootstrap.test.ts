@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { findEnvoy, run } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { buildBootstrap } from './bootstrap.ts';
-import type { Bootstrap, BootstrapOptions } from './options.ts';
 import { fixedCluster } from './fixed-cluster.ts';
+import type { Bootstrap, BootstrapOptions } from './options.ts';
 import { buildStatsTags } from './stats-tags.ts';
 
 const ENVOY = findEnvoy();

@@ -1,6 +1,5 @@
 import { type HostPort, isObject } from '@lictor/base';
-import type { Secret } from '@lictor/protocol';
-import { decode, type Infer, list, object, string } from '@lictor/protocol/schema';
+import { decode, type Infer, list, object, type Secret, string } from '@lictor/protocol/internal';
 import type { ProtoMessage } from '../proto/index.ts';
 
 export type Bootstrap = ProtoMessage<'envoy.config.bootstrap.v3.Bootstrap'>;

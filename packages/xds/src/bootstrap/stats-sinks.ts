@@ -1,7 +1,8 @@
 import { parseHostPort } from '@lictor/base';
 import { telemetrySocketPath } from '@lictor/mesh/internal';
-import { parseDuration } from '@lictor/protocol';
-import { type Cluster, namedConfig, type ProtoMessage, protoDuration } from '../proto/index.ts';
+import { parseDuration } from '@lictor/protocol/internal';
+import { type Cluster, namedConfig, protoDuration, type ProtoMessage } from '../proto/index.ts';
+import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 import {
   type Bootstrap,
   type BootstrapOptions,
@@ -10,7 +11,6 @@ import {
   parseFragments,
   type SocketTarget,
 } from './options.ts';
-import { fixedCluster, targetAddress } from './fixed-cluster.ts';
 
 type StatsSink = ProtoMessage<'envoy.config.metrics.v3.StatsSink'>;
 

@@ -1,7 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { type EnvoyExtension, parseExtension, parseVersionConstraint, readExtensions, type WrittenExtension } from '@lictor/mesh/internal';
-import { API_VERSION } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import { API_VERSION, type ProxySnapshot } from '@lictor/protocol/internal';
 import type { Resources } from '../proto/index.ts';
 import { applyLambda, findLambdaServices, LAMBDA, type LambdaService } from './aws-lambda.ts';
 import { type EnvoyEnvironment, ExtensionContext } from './context.ts';

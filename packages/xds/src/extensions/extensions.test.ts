@@ -1,6 +1,5 @@
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
-import { decode } from '@lictor/protocol';
-import { connectProxyConfig, type ProxySnapshot, upstreamId } from '@lictor/protocol/internal';
+import { compileChain, parseConfigEntry } from '@lictor/mesh/internal';
+import { connectProxyConfig, decode, type ProxySnapshot, upstreamId } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { buildResources } from '../build.ts';
 import type { Resources } from '../proto/index.ts';

@@ -1,6 +1,9 @@
-import { type CompiledIntentions, compileIntentions, type Decision, type IntentionSource } from '@lictor/mesh';
 import {
+  type CompiledIntentions,
+  compileIntentions,
+  type Decision,
   instanceIdOf,
+  type IntentionSource,
   isFailedResponse,
   meshGatewayUri,
   outcomeOf,
@@ -10,8 +13,7 @@ import {
   type TrafficMeter,
 } from '@lictor/mesh/internal';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
-import type { CallOutcome } from '@lictor/protocol';
-import type { ProxySnapshot } from '@lictor/protocol/internal';
+import type { CallOutcome, ProxySnapshot } from '@lictor/protocol/internal';
 import type { LoggedCall } from './entries.ts';
 import { PERIOD_MS } from './loggers.ts';
 

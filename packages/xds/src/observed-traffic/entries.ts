@@ -1,7 +1,7 @@
 import { lazyValue } from '@lictor/base';
 import { CLIENT_CERT_HEADER } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
-import { FieldReader, type FieldTable, type ReadValue, type Selection, selectFields } from '../proto/field-reader.ts';
+import { LictorError } from '@lictor/protocol/internal';
+import { FieldReader, type FieldTable, type ReadValue, selectFields, type Selection } from '../proto/field-reader.ts';
 
 export const ACCESS_LOG_SERVICE = 'envoy.service.accesslog.v3.AccessLogService';
 /** The tag that shows a verified chain: Envoy knows the serial number of a certificate's issuer only after it has verified the chain. */

@@ -1,5 +1,5 @@
 import { WireType } from '@bufbuild/protobuf/wire';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { FieldReader, type ReadValue } from './field-reader.ts';
 import { decodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
 

@@ -1,5 +1,5 @@
 import { DEFAULT_ACCESS_LOG_FIELDS } from '@lictor/mesh/internal';
-import type { NodeService } from '@lictor/protocol';
+import type { NodeService } from '@lictor/protocol/internal';
 import { namedConfig, type ProtoMessage } from '../proto/index.ts';
 import type { ResourceSet } from './resource-set.ts';
 

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { readUpstreamSettings } from '@lictor/mesh/internal';
-import type { ChainTarget } from '@lictor/protocol';
-import { isSameName, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type ChainTarget, isSameName, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol/internal';
 
 export interface ClusterName {
   readonly name: string;

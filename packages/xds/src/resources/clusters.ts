@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh/internal';
-import type { ChainLoadBalancer } from '@lictor/protocol';
+import type { ChainLoadBalancer } from '@lictor/protocol/internal';
 import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
 import type { Instance, Member, ResourceSet, Tiers } from './resource-set.ts';
 

@@ -1,6 +1,5 @@
 import { hasPathRule, isHttpLike, OpaqueConfig, type RateLimits, rateLimitsSchema } from '@lictor/mesh/internal';
-import { decode, type IssuedCert } from '@lictor/protocol';
-import type { InboundSnapshot } from '@lictor/protocol/internal';
+import { decode, type InboundSnapshot, type IssuedCert } from '@lictor/protocol/internal';
 import {
   type FilterChain,
   type HttpFilter,

@@ -1,7 +1,7 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, type JwtProvider, jwtProviderSchema } from '@lictor/mesh/internal';
 import { readKeySet } from '@lictor/pki/internal';
-import { type ConfigEntry, decode } from '@lictor/protocol';
-import { type HttpFilter, namedConfig, type ProtoMessage, protoDuration, socketAddress, type TransportSocket } from '../proto/index.ts';
+import { type ConfigEntry, decode } from '@lictor/protocol/internal';
+import { type HttpFilter, namedConfig, protoDuration, type ProtoMessage, socketAddress, type TransportSocket } from '../proto/index.ts';
 import { addFixedCluster } from './clusters.ts';
 import { JWT_FILTER, payloadKeyOf } from './rbac/claims.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';

@@ -1,12 +1,11 @@
 import type { Steps } from '@lictor/base';
 import { type Faults, isHttpLike } from '@lictor/mesh/internal';
-import type { Upstream } from '@lictor/protocol';
-import { upstreamId } from '@lictor/protocol/internal';
+import { type Upstream, upstreamId } from '@lictor/protocol/internal';
 import {
   type EnvoyAddress,
   type HttpFilter,
-  type NetworkFilter,
   namedConfig,
+  type NetworkFilter,
   protoDuration,
   RESOURCE_TYPES,
   socketAddress,

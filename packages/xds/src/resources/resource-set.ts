@@ -1,7 +1,6 @@
 import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import type { MeshEndpoint, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
-import { type Cluster, type ProtoMessage, protoDuration, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
+import { decode, type MeshEndpoint, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type Cluster, protoDuration, type ProtoMessage, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
 import { ClusterNames } from './cluster-names.ts';
 
 export type Instance = Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>;

@@ -2,13 +2,13 @@ import { escapeFormat, NS_PER_MS, routeRedirectOf, type Warn } from '@lictor/mes
 import {
   type ChainDestination,
   type ChainLoadBalancer,
+  type EdgeRedirect,
   type HeaderModifiers,
   parseDuration,
   type RouteMatch,
   type RouteValueMatch,
   type ServiceRoute,
-} from '@lictor/protocol';
-import type { EdgeRedirect } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import type { ProtoMessage, Route } from '../proto/index.ts';
 import { maybeDuration } from './resource-set.ts';
 import type { EnvoyUpstream } from './upstream.ts';

@@ -1,8 +1,7 @@
 import { isIP } from 'node:net';
 import { SharedResults } from '@lictor/base';
 import { localityTiers } from '@lictor/mesh/internal';
-import type { ChainTarget } from '@lictor/protocol';
-import type { MeshLocality, UpstreamSnapshot } from '@lictor/protocol/internal';
+import type { ChainTarget, MeshLocality, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { ejectionLimits, loadAssignment, membersOf } from './clusters.ts';
 import type { TargetMembers } from './resource-set.ts';
 

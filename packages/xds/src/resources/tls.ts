@@ -1,6 +1,5 @@
 import { isHttpLike, meshGatewayUri, usesHttp2 } from '@lictor/mesh/internal';
-import type { ImportedService, IssuedCert, PeerTrustBundle } from '@lictor/protocol';
-import type { BackendTls, InboundSnapshot } from '@lictor/protocol/internal';
+import type { BackendTls, ImportedService, InboundSnapshot, IssuedCert, PeerTrustBundle } from '@lictor/protocol/internal';
 import { namedConfig, type ProtoMessage, type TransportSocket } from '../proto/index.ts';
 import { admittedCallers } from './rbac/handshake.ts';
 import type { ResourceSet } from './resource-set.ts';

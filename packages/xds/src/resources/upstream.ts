@@ -1,12 +1,18 @@
 import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, readUpstreamSettings, type UpstreamSettings, type Warn } from '@lictor/mesh/internal';
-import { type ChainTarget, type DiscoveryChain, parseDuration, type ResolverNode } from '@lictor/protocol';
-import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
+import {
+  type ChainTarget,
+  type DiscoveryChain,
+  type MeshEndpoint,
+  parseDuration,
+  type ResolverNode,
+  type UpstreamSnapshot,
+} from '@lictor/protocol/internal';
 import {
   type Cluster,
   type MessageName,
   namedConfig,
-  type ProtoMessage,
   protoDuration,
+  type ProtoMessage,
   RESOURCE_TYPES,
   type TransportSocket,
 } from '../proto/index.ts';

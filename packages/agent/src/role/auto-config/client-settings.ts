@@ -1,7 +1,6 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { formatDuration } from '@lictor/protocol';
-import { type AutoConfigReply, isServerMember } from '@lictor/protocol/internal';
+import { type AutoConfigReply, formatDuration, isServerMember } from '@lictor/protocol/internal';
 
 /** The options that a server hands to client agents. Those of gossip come from the pool, whose servers and keys change while it runs. */
 export function clientSettingsOf(config: RuntimeConfig, lan: GossipPool): Pick<AutoConfigReply, 'Settings' | 'Secrets'> {

@@ -1,6 +1,6 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { Enrollment } from '../auto-encrypt-client.ts';
 import type { RoleDeps } from '../role.ts';
 import { IdentityFile } from './identity-file.ts';

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Logger, messageOf } from '@lictor/base';
 import type { EnrolledIdentity } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
-import { schema, Secret } from '@lictor/protocol';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { schema, Secret } from '@lictor/protocol/internal';
 import { type FileFormat, VersionedFile } from '../../settings/versioned-file.ts';
 
 const { boolean, guard, list, object, string } = schema;

@@ -1,16 +1,14 @@
 import { readFile } from 'node:fs/promises';
-import { messageOf, shuffled } from '@lictor/base';
+import { messageOf, shuffled, silentMetrics } from '@lictor/base';
 import { askServers } from '@lictor/client-agent/internal';
-import type { RuntimeConfig } from '@lictor/config';
-import { FETCHABLE_KEYS } from '@lictor/config/internal';
-import { LictorError, silentMetrics } from '@lictor/protocol';
-import type { AutoConfigReply, AutoConfigRequest, AutoConfigSettings } from '@lictor/protocol/internal';
+import { FETCHABLE_KEYS, type RuntimeConfig } from '@lictor/config/internal';
+import { type AutoConfigReply, type AutoConfigRequest, type AutoConfigSettings, LictorError } from '@lictor/protocol/internal';
 import { createEnrolledCalls } from '@lictor/server/agent-rpc';
 import type { DiscoverDeps } from '../../gossip/discover.ts';
-import { rpcTlsOf } from '../rpc-tls.ts';
-import { resolveServers, type ServerAddresses } from '../server-addresses.ts';
 import type { SettingsSource } from '../../settings/source.ts';
 import type { SystemAdapters } from '../../system-adapters.ts';
+import { rpcTlsOf } from '../rpc-tls.ts';
+import { resolveServers, type ServerAddresses } from '../server-addresses.ts';
 
 // A client with `auto_config` introduces itself to the servers with its JWT: for its settings before it starts, and for a certificate whenever it
 // has none that they accept.

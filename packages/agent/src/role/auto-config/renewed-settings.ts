@@ -1,9 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
+import { type Backoff, backoffMs, type BlockingQuery, type Clock, followQuery, type Logger, messageOf, type Random } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
-import { type Clock, LictorError, type Logger, type Random, type RpcReply, Secret, type ServerRpc } from '@lictor/protocol';
-import type { AutoConfigReply, AutoConfigSettings } from '@lictor/protocol/internal';
+import {
+  type AutoConfigReply,
+  type AutoConfigSettings,
+  LictorError,
+  type RpcReply,
+  Secret,
+  type ServerRpc,
+} from '@lictor/protocol/internal';
 import type { StoredSettings } from '../../settings/resolve-config.ts';
 import { optionsOf } from './introduction.ts';
 

@@ -1,18 +1,16 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { Clock, Random } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import {
   type CallOptions,
-  type Clock,
   LictorError,
-  type Random,
+  type ReadMethod,
   type RpcRequest,
   type RpcValue,
   type Secret,
   type ServerRpc,
-} from '@lictor/protocol';
-import type { ReadMethod } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import type { AgentCache } from '../../contracts/index.ts';
-import type { Resolution } from '../record.ts';
-import { RCODE } from '../record.ts';
+import { RCODE, type Resolution } from '../record.ts';
 
 /** The dependencies and the context of a question. `domain` is the one in the question, so that answers stay in it. */
 export interface ResolveContext {

@@ -1,5 +1,5 @@
 import { nodeAddresses } from '@lictor/mesh/internal';
-import type { Node } from '@lictor/protocol';
+import type { Node } from '@lictor/protocol/internal';
 import type { Lookup } from '../lookup.ts';
 import { type DnsRecord, RCODE, type Resolution, TYPE } from '../record.ts';
 import { resolutionOf, toAnswers } from './address-records.ts';

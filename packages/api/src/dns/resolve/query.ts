@@ -1,4 +1,4 @@
-import { parseDuration } from '@lictor/protocol';
+import { parseDuration } from '@lictor/protocol/internal';
 import type { Resolution } from '../record.ts';
 import { NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
 import { resolveInstances } from './service.ts';

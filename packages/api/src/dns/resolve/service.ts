@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
 import { shuffled } from '@lictor/base';
 import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '@lictor/mesh/internal';
-import { type CheckServiceNode, LictorError } from '@lictor/protocol';
+import { type CheckServiceNode, LictorError } from '@lictor/protocol/internal';
 import { type Lookup, trimDot } from '../lookup.ts';
 import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
 import { ipv6Groups } from '../wire.ts';
-import { addressRecords, hexOfAddress, resolutionOf, toAnswers, matchesType } from './address-records.ts';
+import { addressRecords, hexOfAddress, matchesType, resolutionOf, toAnswers } from './address-records.ts';
 import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
 import { metaRecords } from './node.ts';
 import { serviceTtlSeconds, toSeconds } from './ttl.ts';

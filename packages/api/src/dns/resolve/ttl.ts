@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 
 /** The TTL of a service's answers: that of its name, of the longest matching `prefix*`, of `*`, or 0. */
 export function serviceTtlSeconds(config: RuntimeConfig['dns'], service: string): number {

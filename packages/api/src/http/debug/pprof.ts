@@ -1,5 +1,5 @@
 import { ProfileError, type ProfileName, takeProfile } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { absentReply } from '../reply/reply.ts';
 import { acl, type Handler, type Route } from '../routing/route.ts';
 

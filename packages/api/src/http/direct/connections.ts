@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Clock } from '@lictor/base';
 import { SliceQueue, WriteBatch } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
 import { DirectConnection, type DirectOptions } from './connection.ts';
 import { LastLines } from './last-lines.ts';
 

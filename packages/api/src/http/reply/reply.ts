@@ -1,4 +1,4 @@
-import type { QueryMeta } from '@lictor/protocol';
+import type { QueryMeta } from '@lictor/protocol/internal';
 import { isLongBody, type LongBody } from './sliced-json.ts';
 
 /** Names and values in turn: the flat form that `writeHead` accepts without building an object. */

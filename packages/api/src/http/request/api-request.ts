@@ -1,6 +1,6 @@
-import type { RuntimeConfig } from '@lictor/config';
-import type { Authorizer } from '@lictor/mesh';
-import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import type { RequestHead, RequestMessage } from '../exchange.ts';
 import type { QueryString, RequestTarget } from './target.ts';
 

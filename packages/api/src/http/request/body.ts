@@ -1,6 +1,6 @@
 import { IncomingMessage } from 'node:http';
 import { freeBytes } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { RequestMessage } from '../exchange.ts';
 
 /**

@@ -1,6 +1,4 @@
-import { decode, DecodeError, LictorError } from '@lictor/protocol';
-import type { schema } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { decode, DecodeError, foldKey, LictorError, type schema } from '@lictor/protocol/internal';
 import type { ApiRequest } from './api-request.ts';
 import { readBody } from './body.ts';
 import { goJsonError } from './go-json-error.ts';

@@ -1,5 +1,5 @@
 import type { Parts } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { RequestMessage } from '../exchange.ts';
 
 /** A long upload ends when nothing has arrived for this time. */

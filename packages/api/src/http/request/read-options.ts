@@ -1,4 +1,4 @@
-import { type CallOptions, type Consistency, LictorError, parseDuration, type QueryOptions } from '@lictor/protocol';
+import { type CallOptions, type Consistency, LictorError, parseDuration, type QueryOptions } from '@lictor/protocol/internal';
 import type { CacheOptions } from '../../contracts/index.ts';
 import { badRequest } from '../errors.ts';
 import type { ApiRequest } from './api-request.ts';

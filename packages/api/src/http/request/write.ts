@@ -1,5 +1,4 @@
-import type { CallOptions, RpcRequest, RpcValue } from '@lictor/protocol';
-import type { WriteMethod } from '@lictor/protocol/internal';
+import type { CallOptions, RpcRequest, RpcValue, WriteMethod } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import type { ApiRequest } from './api-request.ts';
 

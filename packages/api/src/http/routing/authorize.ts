@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { type AclAccess, type AclResource, allowAll, requireAccess as requireOf } from '@lictor/mesh/internal';
-import { LictorError, type Secret } from '@lictor/protocol';
+import { type AclAccess, type AclResource, allowAll, type Authorizer, requireAccess as requireOf } from '@lictor/mesh/internal';
+import { LictorError, type Secret } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import type { AccessCheck, ApiRequest } from '../request/api-request.ts';
 

@@ -1,5 +1,5 @@
 import { type Denial, formatRule, hasNames, isAclOutage, isTokenNotFound, parseDenial, ruleFor } from '@lictor/mesh/internal';
-import type { LictorError } from '@lictor/protocol';
+import type { LictorError } from '@lictor/protocol/internal';
 import { type HeaderList, type Reply, textReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 

@@ -1,6 +1,5 @@
 import { createTestConfig } from '@lictor/config/internal/testing';
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { sendRaw, statusesOf } from '../../testing/raw-http.ts';

@@ -1,4 +1,4 @@
-import type { MetricLabels } from '@lictor/protocol';
+import type { MetricLabels } from '@lictor/base';
 import { assert } from '@lictor/protocol/internal';
 import type { HttpMethod, Route } from './route.ts';
 

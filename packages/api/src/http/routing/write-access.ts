@@ -1,5 +1,5 @@
 import { BlockList, isIPv6 } from 'node:net';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { badRequest } from '../errors.ts';
 import type { RequestMessage } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';

@@ -1,5 +1,16 @@
-import { type AclAuthMethod, type AclLearning, type AclPolicy, type AclToken, type AclTokenExpansion, schema } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
+import {
+  type AclAuthMethod,
+  aclAuthMethod,
+  aclBindingRule,
+  type AclLearning,
+  type AclPolicy,
+  aclPolicy,
+  aclRole,
+  type AclToken,
+  aclToken,
+  type AclTokenExpansion,
+  schema,
+} from '@lictor/protocol/internal';
 import { sharedListSerializer } from '../reply/serializer.ts';
 
 export const tokenJson = schema.encoder(aclToken) as (token: AclToken) => object;

@@ -1,6 +1,4 @@
-import type { NodeService } from '@lictor/protocol';
-import { nodeService } from '@lictor/protocol/internal';
-import { always, encoder, object, string } from '@lictor/protocol/schema';
+import { always, encoder, type NodeService, nodeService, object, string } from '@lictor/protocol/internal';
 
 /** The fields of an instance in agent endpoints, with those that only agents know. */
 const agentService = object(

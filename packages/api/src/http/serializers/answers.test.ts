@@ -1,4 +1,4 @@
-import type { AutopilotConfiguration, CaConfiguration, CaRoots, IssuedCert, PreparedQuery, Session } from '@lictor/protocol';
+import type { AutopilotConfiguration, CaConfiguration, CaRoots, IssuedCert, PreparedQuery, Session } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { encodeJson } from '../reply/encode-json.ts';
 import { sessionJson } from '../v1/session.ts';

@@ -1,5 +1,4 @@
-import { type AutopilotServer, type AutopilotState, formatDuration, schema } from '@lictor/protocol';
-import { autopilotConfiguration } from '@lictor/protocol/internal';
+import { autopilotConfiguration, type AutopilotServer, type AutopilotState, formatDuration, schema } from '@lictor/protocol/internal';
 
 export const autopilotConfigurationJson = schema.encoder(autopilotConfiguration);
 

@@ -1,11 +1,10 @@
-import type { CheckServiceNode, Node, NodeService, NodeServices } from '@lictor/protocol';
-import type { ServiceInstance } from '@lictor/protocol/internal';
+import type { CheckServiceNode, Node, NodeService, NodeServices, ServiceInstance } from '@lictor/protocol/internal';
 import {
-  type SlicedSerializer,
+  type Serializer,
   sharedListSerializer,
   sharedRecordSerializer,
   sharedSerializer,
-  type Serializer,
+  type SlicedSerializer,
 } from '../reply/serializer.ts';
 import { checkJson } from './check.ts';
 import { instanceJson, nodeJson, serviceJson, storedCheckJson } from './rows.ts';

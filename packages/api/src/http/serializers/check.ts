@@ -1,5 +1,5 @@
-import type { HealthCheck } from '@lictor/protocol';
-import { type SlicedSerializer, sharedListSerializer } from '../reply/serializer.ts';
+import type { HealthCheck } from '@lictor/protocol/internal';
+import { sharedListSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 import { storedCheckJson } from './rows.ts';
 
 export const serializeChecks: SlicedSerializer<readonly HealthCheck[]> = sharedListSerializer(checkJson);

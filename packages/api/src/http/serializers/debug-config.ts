@@ -1,9 +1,7 @@
 import { hideUrlPassword, joinHostPort } from '@lictor/base';
-import type { ListenAddress, RuntimeConfig } from '@lictor/config';
-import { hideDiscoverySecrets } from '@lictor/config/internal';
+import { hideDiscoverySecrets, type ListenAddress, type RuntimeConfig } from '@lictor/config/internal';
 import { COMMON_CA_CONFIG_KEYS, SECRET_LOGIN_PARAMS } from '@lictor/pki/internal';
-import { formatDuration, Secret } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { foldKey, formatDuration, Secret } from '@lictor/protocol/internal';
 import type { BuildInfo } from '../deps.ts';
 
 const HIDDEN = 'hidden';

@@ -1,7 +1,6 @@
-import { type KvEntry, schema } from '@lictor/protocol';
-import { kvEntry } from '@lictor/protocol/internal';
+import { type KvEntry, kvEntry, schema } from '@lictor/protocol/internal';
 import { escapeHtml, toBody } from '../reply/encode-json.ts';
-import { type SlicedSerializer, sharedTextListSerializer, type Serializer } from '../reply/serializer.ts';
+import { type Serializer, sharedTextListSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 
 /** Has the order and the omissions of Consul's DirEntry; an empty value is `null`. */
 export const kvEntryJson = schema.encoder(kvEntry);

@@ -1,8 +1,14 @@
-import { type CheckServiceNode, type PreparedQuery, type PreparedQueryResult, type QueryMeta, schema } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import {
+  type CheckServiceNode,
+  type PreparedQuery,
+  preparedQueryDefinition,
+  type PreparedQueryResult,
+  type QueryMeta,
+  schema,
+} from '@lictor/protocol/internal';
 import { encodeJson, toBody } from '../reply/encode-json.ts';
+import { sharedListSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 import { type Body, encodeList, wholeBody } from '../reply/sliced-json.ts';
-import { type SlicedSerializer, sharedListSerializer } from '../reply/serializer.ts';
 import { txnServiceJson } from './catalog.ts';
 import { checkJson } from './check.ts';
 import { nodeJson } from './rows.ts';

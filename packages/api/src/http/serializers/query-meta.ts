@@ -1,4 +1,4 @@
-import type { QueryMeta } from '@lictor/protocol';
+import type { QueryMeta } from '@lictor/protocol/internal';
 
 const LEVELS = { default: 'leader', consistent: 'consistent', stale: 'stale' } as const;
 

@@ -1,6 +1,17 @@
-import type { HealthCheck, Node, NodeService } from '@lictor/protocol';
-import { flatInstance, healthCheck, node, nodeService } from '@lictor/protocol/internal';
-import { encoder, type Immutable, type Schema, type SchemaType, typeOf } from '@lictor/protocol/schema';
+import {
+  encoder,
+  flatInstance,
+  type HealthCheck,
+  healthCheck,
+  type Immutable,
+  type Node,
+  node,
+  type NodeService,
+  nodeService,
+  type Schema,
+  type SchemaType,
+  typeOf,
+} from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceJson, nodeJson, serviceJson, storedCheckJson } from './rows.ts';

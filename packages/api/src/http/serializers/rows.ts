@@ -1,5 +1,4 @@
-import { formatDuration, type HealthCheck, type Node, type NodeService } from '@lictor/protocol';
-import type { ServiceInstance } from '@lictor/protocol/internal';
+import { formatDuration, type HealthCheck, type Node, type NodeService, type ServiceInstance } from '@lictor/protocol/internal';
 
 // This file is generated from the descriptions of nodes, services and checks in packages/protocol/src/api. After a change there, run:
 // npx node --conditions=lictor-source packages/api/scripts/generate-rows.ts

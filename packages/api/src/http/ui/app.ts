@@ -1,7 +1,6 @@
 import { type RequestListener, STATUS_CODES } from 'node:http';
 import helmet from '@fastify/helmet';
-import { LICTOR_VERSION, LictorError } from '@lictor/protocol';
-import type { UiSettings } from '@lictor/protocol/internal';
+import { LICTOR_VERSION, LictorError, type UiSettings } from '@lictor/protocol/internal';
 import Fastify, { type FastifyError, type FastifyInstance } from 'fastify';
 import type { UiDeps } from './deps.ts';
 import { serveEvents } from './events.ts';

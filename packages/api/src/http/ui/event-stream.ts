@@ -1,6 +1,6 @@
 import { PassThrough, type Transform } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 
 const HEARTBEAT_MS = 15_000;
 /** A client that takes longer than this to read one event is disconnected. */

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { FakeClock } from '@lictor/protocol/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../testing/http.ts';
 

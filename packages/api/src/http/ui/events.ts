@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { FastifyInstance } from 'fastify';
 import { badRequest } from '../errors.ts';
 import { acceptsGzip } from '../reply/gzip.ts';

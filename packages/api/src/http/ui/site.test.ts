@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { LICTOR_VERSION } from '@lictor/protocol';
+import { LICTOR_VERSION } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { sendRaw } from '../../testing/raw-http.ts';

@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { jsonReply, type Reply, textReply } from '../reply/reply.ts';
 import { EventStream } from './event-stream.ts';

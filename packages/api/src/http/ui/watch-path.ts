@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
 import type { UiEvent } from '@lictor/protocol/internal';
 import { JSON_TYPE, type Reply, textReply } from '../reply/reply.ts';
 import type { EventStream } from './event-stream.ts';

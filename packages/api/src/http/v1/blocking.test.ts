@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { readReply } from '../../testing/server-rpc.ts';

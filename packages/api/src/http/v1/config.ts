@@ -1,7 +1,5 @@
-import { parseConfigEntry } from '@lictor/mesh';
-import { validateExtensions } from '@lictor/mesh/internal';
-import { type ConfigEntry, LictorError, schema } from '@lictor/protocol';
-import { jsonInteger } from '@lictor/protocol/internal';
+import { parseConfigEntry, validateExtensions } from '@lictor/mesh/internal';
+import { type ConfigEntry, jsonInteger, LictorError, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { booleanReply, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';

@@ -1,5 +1,4 @@
-import { type NodeCoordinate, schema } from '@lictor/protocol';
-import { coordinateUpdateRequest, nodeCoordinate } from '@lictor/protocol/internal';
+import { coordinateUpdateRequest, type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { absentReply, EMPTY_REPLY, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';

@@ -1,5 +1,4 @@
-import type { ChainOverrides, DiscoveryChain, LictorError } from '@lictor/protocol';
-import { chainOverrides } from '@lictor/protocol/internal';
+import { type ChainOverrides, chainOverrides, type DiscoveryChain, type LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import type { Reply } from '../reply/reply.ts';

@@ -1,6 +1,5 @@
 import { indexOfEvents } from '@lictor/mesh/internal';
-import { schema } from '@lictor/protocol';
-import { firedEvent } from '@lictor/protocol/internal';
+import { firedEvent, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

@@ -1,6 +1,5 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import type { CheckStatus } from '@lictor/protocol';
-import type { ServiceQuery } from '@lictor/protocol/internal';
+import type { CheckStatus, ServiceQuery } from '@lictor/protocol/internal';
 import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { badRequest } from '../errors.ts';
 import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';

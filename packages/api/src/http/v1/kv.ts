@@ -1,4 +1,4 @@
-import type { CallOptions, KvEntry, KvOperation } from '@lictor/protocol';
+import type { CallOptions, KvEntry, KvOperation } from '@lictor/protocol/internal';
 import type { ReadSources } from '../../kept/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';

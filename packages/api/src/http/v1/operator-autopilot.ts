@@ -1,5 +1,4 @@
-import { LictorError } from '@lictor/protocol';
-import { autopilotConfigurationRequest, DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
+import { autopilotConfigurationRequest, DEFAULT_AUTOPILOT, LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

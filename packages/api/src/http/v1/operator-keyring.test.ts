@@ -1,4 +1,4 @@
-import { type KeyringReport, LictorError } from '@lictor/protocol';
+import { type KeyringReport, LictorError } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { type FakeHandlers, readReply } from '../../testing/server-rpc.ts';

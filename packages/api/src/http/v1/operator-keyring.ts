@@ -1,5 +1,4 @@
-import { type CallOptions, type KeyringOperation, type KeyringReport, LictorError } from '@lictor/protocol';
-import { keyringRequest } from '@lictor/protocol/internal';
+import { type CallOptions, type KeyringOperation, type KeyringReport, keyringRequest, LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

@@ -1,5 +1,4 @@
-import { type AutopilotState, LictorError } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
+import { type AutopilotState, DEFAULT_AUTOPILOT, LictorError } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { type FakeHandlers, readReply, writeReply } from '../../testing/server-rpc.ts';

@@ -1,4 +1,4 @@
-import type { RpcValue } from '@lictor/protocol';
+import type { RpcValue } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';

@@ -1,5 +1,4 @@
-import { LictorError, type Peering } from '@lictor/protocol';
-import { peeringEstablishRequest, peeringTokenRequest } from '@lictor/protocol/internal';
+import { LictorError, type Peering, peeringEstablishRequest, peeringTokenRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

@@ -1,5 +1,4 @@
-import { decode, LictorError, type PreparedQuery, type PreparedQueryResult } from '@lictor/protocol';
-import { connectProxyConfig } from '@lictor/protocol/internal';
+import { connectProxyConfig, decode, LictorError, type PreparedQuery, type PreparedQueryResult } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../testing/http.ts';
 import { type FakeHandlers, readReply, writeReply } from '../../testing/server-rpc.ts';

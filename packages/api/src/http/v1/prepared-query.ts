@@ -1,7 +1,12 @@
 import { isIP } from 'node:net';
 import { translateCheckedInstances } from '@lictor/mesh/internal';
-import { type CallOptions, LictorError, type PreparedQueryDefinition, type PreparedQueryExecuteRequest } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  LictorError,
+  type PreparedQueryDefinition,
+  preparedQueryDefinition,
+  type PreparedQueryExecuteRequest,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { ReplyHeadersError } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

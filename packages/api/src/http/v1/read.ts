@@ -1,5 +1,12 @@
-import { LictorError, type QueryMeta, type RpcRequest, type RpcValue } from '@lictor/protocol';
-import type { CatalogFilter, ReadMethod, ServiceQuery } from '@lictor/protocol/internal';
+import {
+  type CatalogFilter,
+  LictorError,
+  type QueryMeta,
+  type ReadMethod,
+  type RpcRequest,
+  type RpcValue,
+  type ServiceQuery,
+} from '@lictor/protocol/internal';
 import type { CacheRequest, CacheResult, CacheType } from '../../contracts/index.ts';
 import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { ReplyHeadersError } from '../errors.ts';

@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../reply/reply.ts';

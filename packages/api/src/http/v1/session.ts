@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import { LictorError, schema, type Session } from '@lictor/protocol';
-import { session, sessionCreateRequest } from '@lictor/protocol/internal';
+import { LictorError, schema, type Session, session, sessionCreateRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { encodeJson } from '../reply/encode-json.ts';

@@ -1,6 +1,6 @@
 import { finished } from 'node:stream/promises';
-import { messageOf, partsOf } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { partsOf } from '@lictor/base';
+import { LictorError, UnknownMethodError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { EMPTY_REPLY, GZIP_TYPE, metaHeaders, type Reply, streamReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
@@ -73,6 +73,6 @@ async function restoreWhole(request: ApiRequest, deps: ApiDeps): Promise<Reply> 
 }
 
 function unlessUnknown(thrown: unknown): undefined {
-  if (!messageOf(thrown).includes('unknown RPC method')) throw thrown;
+  if (!(thrown instanceof UnknownMethodError)) throw thrown;
   return undefined;
 }

@@ -1,5 +1,4 @@
-import { LictorError, schema } from '@lictor/protocol';
-import { node, registerCheck, registerService } from '@lictor/protocol/internal';
+import { LictorError, node, registerCheck, registerService, schema } from '@lictor/protocol/internal';
 
 const { bytes, object, string, integer, list, optional, uint64, unknown } = schema;
 

@@ -1,17 +1,18 @@
 import {
   type CheckDefinition,
+  connectProxyConfig,
   type HealthCheck,
   type HealthCheckDefinition,
   type KvEntry,
   LictorError,
   type NodeService,
+  nodeService,
+  optionalFields,
   type QueryMeta,
   type TxnOperation,
   type TxnReply,
   type TxnResult,
-} from '@lictor/protocol';
-import { connectProxyConfig, nodeService } from '@lictor/protocol/internal';
-import { optionalFields } from '@lictor/protocol/schema';
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { encodeJson } from '../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../reply/reply.ts';

@@ -1,5 +1,4 @@
-import { decode } from '@lictor/protocol';
-import { connectProxyConfig } from '@lictor/protocol/internal';
+import { connectProxyConfig, decode } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { dnsInstance, dnsNode } from '../../testing/dns.ts';
 import { startTestApi, type TestApi } from '../../testing/http.ts';

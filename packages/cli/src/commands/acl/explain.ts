@@ -1,6 +1,5 @@
 import { hasNames } from '@lictor/mesh/internal';
-import type { AclExplanation } from '@lictor/protocol';
-import { ACL_RESOURCES } from '@lictor/protocol/internal';
+import { ACL_RESOURCES, type AclExplanation } from '@lictor/protocol/internal';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { defineAclCommand } from './shared/command.ts';
 import { resolveTokenArgument } from './shared/ids.ts';

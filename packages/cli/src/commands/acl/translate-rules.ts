@@ -1,5 +1,5 @@
 import { translateLegacyRules } from '@lictor/mesh/internal';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';
 import { booleanFlag } from '../../framework/flag-types.ts';

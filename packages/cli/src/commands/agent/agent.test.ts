@@ -4,9 +4,9 @@ import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
+import { systemClock } from '@lictor/base/system';
+import { freePorts } from '@lictor/base/testing';
 import { authorityKeyIdExtension, createTestCa, leafExtKeyUsageExtension, signerKeyId, subjectAltNameExtension } from '@lictor/pki/testing';
-import { systemClock } from '@lictor/protocol/system';
-import { freePorts } from '@lictor/protocol/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run, type RunResult } from '../../testing/run.ts';
 

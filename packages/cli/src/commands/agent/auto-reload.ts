@@ -1,8 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Agent } from '@lictor/client-agent';
-import type { LoadRequest } from '@lictor/config';
-import { type Clock, LictorError, type Logger, type Timer } from '@lictor/protocol';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import type { Agent } from '@lictor/client-agent/internal';
+import type { LoadRequest } from '@lictor/config/internal';
+import { LictorError } from '@lictor/protocol/internal';
 
 /** How often the files are compared with their last state. */
 const INTERVAL_MS = 1_000;

@@ -1,6 +1,5 @@
-import { messageOf } from '@lictor/base';
-import type { Agent } from '@lictor/client-agent';
-import type { Logger } from '@lictor/protocol';
+import { type Logger, messageOf } from '@lictor/base';
+import type { Agent } from '@lictor/client-agent/internal';
 import { EXIT } from '../../framework/exit-codes.ts';
 import type { Io } from '../../framework/io.ts';
 

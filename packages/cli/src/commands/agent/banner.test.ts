@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isGossipEncrypted } from '@lictor/agent/internal';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { formatBanner } from './banner.ts';
 

@@ -1,6 +1,6 @@
 import { joinHostPort } from '@lictor/base';
-import type { ListenAddress, RuntimeConfig } from '@lictor/config';
-import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol';
+import type { ListenAddress, RuntimeConfig } from '@lictor/config/internal';
+import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol/internal';
 import { reachableHost } from './own-api.ts';
 
 /** The banner's number for a port on which nothing listens. */

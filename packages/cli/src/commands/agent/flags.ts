@@ -1,7 +1,5 @@
-import type { LoadRequest } from '@lictor/config';
-import { ALL_OPTIONS, type Option } from '@lictor/config/internal';
-import { parseDuration } from '@lictor/protocol';
-import { adviseDuration } from '@lictor/protocol/internal';
+import { ALL_OPTIONS, type LoadRequest, type Option } from '@lictor/config/internal';
+import { adviseDuration, parseDuration } from '@lictor/protocol/internal';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type Flags } from '../../framework/flags.ts';
 

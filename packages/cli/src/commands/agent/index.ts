@@ -1,11 +1,9 @@
-import { agentEnvironment, createServiceNotifier, isGossipEncrypted } from '@lictor/agent/internal';
+import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent/internal';
 import { doneWithin } from '@lictor/base';
-import { loadAgentConfig, startProcessAgent } from '@lictor/agent';
-import { LogHub } from '@lictor/client-agent';
-import { createLogHub } from '@lictor/client-agent/internal';
-import { ConfigError, type LoadRequest, type RuntimeConfig } from '@lictor/config';
-import { LictorError } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
+import { createLogHub, LogHub } from '@lictor/client-agent/internal';
+import type { LoadRequest, RuntimeConfig } from '@lictor/config/internal';
+import { InputError, LictorError } from '@lictor/protocol/internal';
 import { type Command, printUsageError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { parseFlags } from '../../framework/flags.ts';
@@ -129,7 +127,7 @@ function tryLoad(request: LoadRequest, io: Io): RuntimeConfig | undefined {
   try {
     return loadAgentConfig(request, agentEnvironment);
   } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
+    if (!(error instanceof InputError)) throw error;
     fail(io, error.detail);
     return undefined;
   }

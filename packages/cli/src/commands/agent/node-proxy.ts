@@ -1,9 +1,8 @@
-import type { Agent } from '@lictor/client-agent';
-import type { RuntimeConfig } from '@lictor/config';
-import { type Logger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import type { ProxyStatus } from '@lictor/proxy';
-import { NodeProxy, type NodeProxyDeps, registrationsAt } from '@lictor/proxy/internal';
+import { type Logger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import type { Agent } from '@lictor/client-agent/internal';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { NodeProxy, type NodeProxyDeps, type ProxyStatus, registrationsAt } from '@lictor/proxy/internal';
 import type { ClientConfig } from '@lictor/sdk';
 import { SharedConnections } from '@lictor/sdk/internal';
 import type { Io } from '../../framework/io.ts';

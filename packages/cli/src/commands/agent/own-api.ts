@@ -1,5 +1,5 @@
 import { joinHostPort } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import type { ClientConfig } from '@lictor/sdk';
 
 /** Returns how to reach the agent's own API: by plain HTTP or a socket if there is one, and otherwise by HTTPS. @throws Error when the API is off */

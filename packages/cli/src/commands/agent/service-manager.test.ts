@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../../testing/run.ts';
 

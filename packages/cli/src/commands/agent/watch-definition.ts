@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import { type Consistency, parseDuration } from '@lictor/protocol';
-import { HTTP_TOKEN } from '@lictor/protocol/internal';
+import { type Consistency, HTTP_TOKEN, parseDuration } from '@lictor/protocol/internal';
 import type { WatchParameters } from '../watch-plan.ts';
 
 export interface HttpHandler {

@@ -1,8 +1,7 @@
 import type { IncomingMessage } from 'node:http';
-import { hideUrlPassword } from '@lictor/base';
+import { hideUrlPassword, type Logger } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
 import { CheckTls } from '@lictor/client-agent/internal';
-import type { Logger } from '@lictor/protocol';
 import { type ChildIo, startChild } from '../../framework/child-process.ts';
 import type { Io } from '../../framework/io.ts';
 import type { HttpHandler, WatchHandler } from './watch-definition.ts';

@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Logger } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
-import { createClient, type LictorClient } from '@lictor/sdk';
-import { stringifyJson } from '@lictor/sdk/internal';
+import type { Logger } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import type { RuntimeConfig } from '@lictor/config/internal';
+import { createClient, type LictorClient, stringifyJson } from '@lictor/sdk';
 import { describeError } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { watchChanges } from '../watch-loop.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '@lictor/protocol';
-import type { LictorClient, QueryOptions, Answer } from '@lictor/sdk';
+import type { Node } from '@lictor/protocol/internal';
+import type { Answer, LictorClient, QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,7 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type ConfigEntryChange, InputError } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ConfigEntryChange, InputError, foldName } from '@lictor/protocol/internal';
 import type { ConfigEntryInput } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';

@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import { encodeConfigEntry } from '@lictor/mesh';
-import { parseWrittenConfigEntry } from '@lictor/mesh/internal';
+import { encodeConfigEntry, parseWrittenConfigEntry } from '@lictor/mesh/internal';
 import { foldKey, parseInput } from '@lictor/protocol/internal';
 import type { ConfigEntryInput } from '@lictor/sdk';
 import type { TextInput } from '../../framework/data-source.ts';

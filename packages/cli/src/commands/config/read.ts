@@ -1,4 +1,4 @@
-import { stringifyJson } from '@lictor/sdk/internal';
+import { stringifyJson } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';

@@ -1,5 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { type ConfigEntry, isSameName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { joinHostPort, parseHostPort } from '@lictor/base';
 import { expandTemplate, listSystemInterfaces } from '@lictor/config/internal';
-import type { ServiceAddress } from '@lictor/protocol';
+import type { ServiceAddress } from '@lictor/protocol/internal';
 import type { LictorClient, ServiceRegistration } from '@lictor/sdk';
 import { CommandFailure, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';

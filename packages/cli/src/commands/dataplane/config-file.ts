@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { parseInput } from '@lictor/protocol/internal';
+import { parseInput, schema } from '@lictor/protocol/internal';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';
 import type { Io } from '../../framework/io.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_DATAPLANE_SETTINGS as DEFAULTS } from '@lictor/dataplane';
+import { DEFAULT_DATAPLANE_SETTINGS as DEFAULTS } from '@lictor/dataplane/internal';
 import { booleanFlag, durationFlag, integerFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
 import type { FlagValues } from '../../framework/flags.ts';
 

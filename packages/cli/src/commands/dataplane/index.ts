@@ -1,6 +1,6 @@
-import { type EnvoyLauncher, runDataplane } from '@lictor/dataplane';
-import { LICTOR_VERSION } from '@lictor/protocol';
-import { systemClock as clock, systemRandom as random } from '@lictor/protocol/system';
+import { systemClock as clock, systemRandom as random } from '@lictor/base/system';
+import { type EnvoyLauncher, runDataplane } from '@lictor/dataplane/internal';
+import { LICTOR_VERSION } from '@lictor/protocol/internal';
 import { defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { type Io, print } from '../../framework/io.ts';

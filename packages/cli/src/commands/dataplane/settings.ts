@@ -1,6 +1,6 @@
-import type { DataplaneSettings } from '@lictor/dataplane';
-import { isLocalXdsAddress } from '@lictor/dataplane/internal';
-import { LOG_LEVELS, Secret } from '@lictor/protocol';
+import { LOG_LEVELS } from '@lictor/base';
+import { type DataplaneSettings, isLocalXdsAddress } from '@lictor/dataplane/internal';
+import { Secret } from '@lictor/protocol/internal';
 import { CommandFailure, describeError, type Invocation } from '../../framework/command.ts';
 import type { Flag } from '../../framework/flags.ts';
 import type { Io } from '../../framework/io.ts';

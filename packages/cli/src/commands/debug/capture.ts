@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { sleep } from '@lictor/protocol';
+import { sleep } from '@lictor/base';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { describeError } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';

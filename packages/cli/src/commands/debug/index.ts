@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { formatDuration, Secret } from '@lictor/protocol';
+import { formatDuration, Secret } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';

@@ -1,13 +1,11 @@
 import { isIP, type Server } from 'node:net';
-import { loadAgentConfig, type ProcessAgent, startProcessAgent } from '@lictor/agent';
-import { agentEnvironment } from '@lictor/agent/internal';
-import { freePort, isPortFree } from '@lictor/base/system';
-import { LogHub, type LogHubOptions } from '@lictor/client-agent';
-import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
+import { agentEnvironment, loadAgentConfig, type ProcessAgent, startProcessAgent } from '@lictor/agent/internal';
+import type { LogFields, LogLevel } from '@lictor/base';
+import { freePort, isPortFree, systemClock } from '@lictor/base/system';
+import { LogHub, type LogHubOptions } from '@lictor/client-agent/internal';
+import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config/internal';
 import { sidecarId } from '@lictor/mesh/internal';
-import type { LogFields, LogLevel } from '@lictor/protocol';
 import { isSameName } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
 import { type ListeningSockets, OWN_SOCKETS } from '@lictor/proxy/internal';
 import { createClient, type LictorClient } from '@lictor/sdk';
 import type { Io } from '../../framework/io.ts';

@@ -1,5 +1,4 @@
-import { InputError } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { InputError, foldName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { compareLists, type ListChanges } from './changes.ts';
 import type { PlacedEntry } from './project.ts';

@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { type Clock, InputError, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
+import { InputError } from '@lictor/protocol/internal';
 import { loadTextFile, type TextInput } from '../../framework/data-source.ts';
 import type { Io } from '../../framework/io.ts';
 import { MESH_FOLDER } from './project.ts';

@@ -1,5 +1,5 @@
-import { FakeClock } from '@lictor/protocol/testing';
-import type { AccessRecord } from '@lictor/proxy';
+import { FakeClock } from '@lictor/base/testing';
+import type { AccessRecord } from '@lictor/proxy/internal';
 import { describe, expect, it } from 'vitest';
 import type { Terminal } from '../../framework/io.ts';
 import { LineSplitter, MAX_LINE_LENGTH } from './lines.ts';

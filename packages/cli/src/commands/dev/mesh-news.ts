@@ -1,7 +1,7 @@
+import type { Clock, LogFields, LogLevel } from '@lictor/base';
 import { jsonFields } from '@lictor/base/telemetry';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
-import type { Clock, LogFields, LogLevel } from '@lictor/protocol';
-import type { AccessRecord } from '@lictor/proxy';
+import type { AccessRecord } from '@lictor/proxy/internal';
 import { type MergedLog, OWN_NAME, type Tone } from './merged-log.ts';
 
 /** The same news is printed at most once in this time. */

@@ -1,4 +1,4 @@
-import { InputError } from '@lictor/protocol';
+import { InputError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { SHOP, shopFiles } from './demo/shop.ts';
 import { type DevPlan, planProject, portPurposes } from './plan.ts';

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { type Clock, doneWithin } from '@lictor/base';
 import { killGroup } from '@lictor/base/system';
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import { type Io, waitForReader } from '../../framework/io.ts';
 import type { Launched, Launcher } from './launcher.ts';
 import { LineSplitter } from './lines.ts';

@@ -1,7 +1,16 @@
 import { isObject } from '@lictor/base';
 import { validateServiceMeta } from '@lictor/mesh/internal';
-import { decode, DecodeError, InputError, type InputPlace, schema } from '@lictor/protocol';
-import { type InputDocument, joinInputErrors, locateFaults, parseInput } from '@lictor/protocol/internal';
+import {
+  InputError,
+  decode,
+  DecodeError,
+  type InputDocument,
+  type InputPlace,
+  joinInputErrors,
+  locateFaults,
+  parseInput,
+  schema,
+} from '@lictor/protocol/internal';
 import type { TextInput } from '../../framework/data-source.ts';
 
 export const PROJECT_FILES: readonly string[] = ['lictor-dev.hcl', 'lictor-dev.json'];

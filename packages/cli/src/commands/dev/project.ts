@@ -1,13 +1,22 @@
 import { isObject } from '@lictor/base';
-import { type LoadEnvironment, loadConfig, NOTHING_REQUESTED } from '@lictor/config';
+import { loadConfig, type LoadEnvironment, NOTHING_REQUESTED } from '@lictor/config/internal';
 import { checkType, collectChecks } from '@lictor/mesh/internal';
-import { CONFIG_ENTRY_KINDS, InputError, type InputPlace } from '@lictor/protocol';
-import { closestTo, foldKey, foldName, joinInputErrors, parseInput, withHint } from '@lictor/protocol/internal';
+import {
+  closestTo,
+  CONFIG_ENTRY_KINDS,
+  InputError,
+  foldKey,
+  foldName,
+  type InputPlace,
+  joinInputErrors,
+  parseInput,
+  withHint,
+} from '@lictor/protocol/internal';
 import type { ConfigEntryInput, ServiceRegistration } from '@lictor/sdk';
 import type { TextInput } from '../../framework/data-source.ts';
 import { parseEntryText } from '../config/parse-entry.ts';
 import { toRegistration } from '../services/definitions.ts';
-import { type DevProgram, PROJECT_FILES, parsePrograms } from './project-file.ts';
+import { type DevProgram, parsePrograms, PROJECT_FILES } from './project-file.ts';
 
 /** Every .hcl and .json file in and below this folder is a service definition or a config entry. */
 export const MESH_FOLDER = 'mesh';

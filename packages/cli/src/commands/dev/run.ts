@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { doneWithin } from '@lictor/base';
-import { InputError } from '@lictor/protocol';
-import { systemClock as clock } from '@lictor/protocol/system';
+import { systemClock as clock } from '@lictor/base/system';
+import { InputError } from '@lictor/protocol/internal';
 import { CommandFailure } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import type { Io } from '../../framework/io.ts';

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { type Clock, coalesce } from '@lictor/base';
 import { freePort, isPortFree } from '@lictor/base/system';
-import { InputError } from '@lictor/protocol';
+import { InputError } from '@lictor/protocol/internal';
 import { compareLists, describeChanges } from './changes.ts';
 import type { DevAgent } from './dev-agent.ts';
 import { refusalOf, replaceEntries } from './entries.ts';

@@ -1,5 +1,5 @@
 import { type Backoff, type Clock, longestBackoffMs, messageOf, sleep } from '@lictor/base';
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import type { Launcher } from './launcher.ts';
 import type { MergedLog, Tone } from './merged-log.ts';
 import type { PlannedInstance } from './plan.ts';

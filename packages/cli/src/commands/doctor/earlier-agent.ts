@@ -1,7 +1,7 @@
 import { systemClock } from '@lictor/base/system';
 import { diagnose, factOf, memberFactOf, readAuthorities } from '@lictor/mesh/internal';
-import { parseCertificate } from '@lictor/pki';
-import type { DoctorReport } from '@lictor/protocol';
+import { parseCertificate } from '@lictor/pki/internal';
+import type { DoctorReport } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 
 const STALE = { consistency: 'stale' } as const;

@@ -1,5 +1,5 @@
 import { KUBERNETES_PROBLEMS } from '@lictor/mesh/internal';
-import type { DoctorCheck, DoctorFinding, DoctorReport } from '@lictor/protocol';
+import type { DoctorCheck, DoctorFinding, DoctorReport } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { Examination, KUBERNETES_PROBLEMS, KUBERNETES_RECORDS, withKubernetesRemedies } from '@lictor/mesh/internal';
-import { decode, type DoctorReport, schema } from '@lictor/protocol';
+import { decode, type DoctorReport, schema } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { describeError } from '../../framework/command.ts';
 

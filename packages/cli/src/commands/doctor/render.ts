@@ -1,4 +1,4 @@
-import type { DoctorCheck, DoctorReport } from '@lictor/protocol';
+import type { DoctorCheck, DoctorReport } from '@lictor/protocol/internal';
 import { printable } from '../../text/printable.ts';
 
 const INDENT = '    ';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { createClient } from '@lictor/sdk';
 import { until } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Io } from '../../framework/io.ts';
 import { type LiveAgent, startLiveAgent } from '../../testing/live-agent.ts';
-import { type RunOptions, run } from '../../testing/run.ts';
+import { run, type RunOptions } from '../../testing/run.ts';
 import { followJob } from './results.ts';
 
 const TOKEN = '5ec2e75e-c2e7-45ec-a2e7-5ec2e75ec2e7';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { sleep } from '@lictor/protocol';
-import { EXEC_EVENT, EXEC_KEYS, type ExecEvent, type ExecJob, execFolder } from '@lictor/protocol/internal';
+import { sleep } from '@lictor/base';
+import { EXEC_EVENT, EXEC_KEYS, type ExecEvent, execFolder, type ExecJob } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { HeldSession } from '@lictor/sdk/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';

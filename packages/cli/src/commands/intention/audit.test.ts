@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { silentLogger } from '@lictor/protocol';
+import { silentLogger } from '@lictor/base';
 import { createClient } from '@lictor/sdk';
 import { join, type Mesh } from '@lictor/sdk/connect';
 import { describe, expect, it, onTestFinished } from 'vitest';

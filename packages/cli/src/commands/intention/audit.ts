@@ -1,4 +1,4 @@
-import { WILDCARD } from '@lictor/protocol';
+import { WILDCARD } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

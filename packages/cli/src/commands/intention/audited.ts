@@ -1,5 +1,4 @@
-import { WILDCARD } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { isSameName, WILDCARD } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import { type Io, printError } from '../../framework/io.ts';
 

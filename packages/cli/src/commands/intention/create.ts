@@ -1,5 +1,4 @@
-import { InputError, schema } from '@lictor/protocol';
-import { type InputDocument, intentionRequest, parseInput } from '@lictor/protocol/internal';
+import { InputError, type InputDocument, intentionRequest, parseInput, schema } from '@lictor/protocol/internal';
 import type { IntentionInput, LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';

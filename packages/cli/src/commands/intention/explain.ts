@@ -1,7 +1,14 @@
-import { type CanonicalRequest, type Decision, evaluateIntention } from '@lictor/mesh';
-import { compareIntentions, describeRule, parseRequestSketch, type RequestSketch, ruleIdOf } from '@lictor/mesh/internal';
-import { type Intention, WILDCARD } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import {
+  type CanonicalRequest,
+  compareIntentions,
+  type Decision,
+  describeRule,
+  evaluateIntention,
+  parseRequestSketch,
+  type RequestSketch,
+  ruleIdOf,
+} from '@lictor/mesh/internal';
+import { type Intention, isSameName, WILDCARD } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
@@ -11,7 +18,7 @@ import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
 import { formatIntention } from './names.ts';
-import { withSentPath, formatChainPaths, type ChainPath, pathsThrough } from './route.ts';
+import { type ChainPath, formatChainPaths, pathsThrough, withSentPath } from './route.ts';
 
 interface Explanation {
   readonly decision: Decision;

@@ -1,4 +1,4 @@
-import type { Intention } from '@lictor/protocol';
+import type { Intention } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,4 +1,4 @@
-import { WILDCARD } from '@lictor/protocol';
+import { WILDCARD } from '@lictor/protocol/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { warnOfHidden } from '../../framework/hidden.ts';

@@ -1,4 +1,4 @@
-import type { Intention } from '@lictor/protocol';
+import type { Intention } from '@lictor/protocol/internal';
 
 /** The fields of an intention that are shown. The namespaces may be missing. */
 export type IntentionView = Pick<Intention, 'SourceName' | 'DestinationName'> & {

@@ -1,7 +1,5 @@
-import type { CanonicalRequest } from '@lictor/mesh';
-import { compileRouteMatch } from '@lictor/mesh/internal';
-import type { DiscoveryChain } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { type CanonicalRequest, compileRouteMatch } from '@lictor/mesh/internal';
+import { type DiscoveryChain, isSameName } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 
 /** One path through a discovery chain, from its start to a target. */

@@ -3,10 +3,10 @@ import {
   formatDuration,
   type IntentionSuggestion,
   type IntentionSuggestions,
+  isSameName,
   type ObservationPeriod,
   type UnsettledPair,
-} from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

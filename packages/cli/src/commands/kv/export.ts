@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { stringifyJson } from '@lictor/sdk/internal';
+import { stringifyJson } from '@lictor/sdk';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';

@@ -1,5 +1,4 @@
-import { InputError, schema } from '@lictor/protocol';
-import { parseInputJson } from '@lictor/protocol/internal';
+import { InputError, parseInputJson, schema } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument, type TextInput } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';

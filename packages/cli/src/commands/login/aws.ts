@@ -1,5 +1,5 @@
-import { findAwsIdentity, type SignedRequest, signCallerIdentity, signOwnEntity } from '@lictor/cloud';
-import { Secret } from '@lictor/protocol';
+import { findAwsIdentity, signCallerIdentity, type SignedRequest, signOwnEntity } from '@lictor/cloud';
+import { Secret } from '@lictor/protocol/internal';
 import type { AwsFlags } from './aws-flags.ts';
 
 /** Signs `sts:GetCallerIdentity` for a server to send, in the form of Consul's bearer token. The secret key stays on this machine. */

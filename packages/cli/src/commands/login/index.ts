@@ -1,8 +1,8 @@
 import { access, constants, lstat, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { randomUuid } from '@lictor/protocol';
+import { randomUuid } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import { decodeText } from '@lictor/protocol/internal';
-import { systemRandom } from '@lictor/protocol/system';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { goFileError } from '../../framework/data-source.ts';

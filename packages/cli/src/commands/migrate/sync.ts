@@ -1,5 +1,5 @@
 import { systemClock, systemRandom } from '@lictor/base/system';
-import { createTextLogger } from '@lictor/proxy';
+import { createTextLogger } from '@lictor/proxy/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag } from '../../framework/flag-types.ts';

@@ -1,10 +1,9 @@
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createServer, createServerConfig, type Server } from '@lictor/server';
-import { inspectDataDir } from '@lictor/server/internal';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { createServer, createServerConfig, inspectDataDir, type Server } from '@lictor/server/internal';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run, type RunOptions } from '../../testing/run.ts';
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { usedFolderOf } from '@lictor/agent/internal';
-import { silentLogger } from '@lictor/protocol';
+import { silentLogger } from '@lictor/base';
 import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

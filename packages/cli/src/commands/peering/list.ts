@@ -1,4 +1,4 @@
-import type { Peering } from '@lictor/sdk';
+import type { Peering } from '@lictor/protocol/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { columnize } from '../../text/columns.ts';

@@ -1,4 +1,4 @@
-import type { Peering } from '@lictor/sdk';
+import type { Peering } from '@lictor/protocol/internal';
 import { defineApiCommand } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { formatGoTime } from '../../text/dates.ts';

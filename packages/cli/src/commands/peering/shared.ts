@@ -1,5 +1,5 @@
-import type { LictorClient, Peering } from '@lictor/sdk';
-import { stringifyJson } from '@lictor/sdk/internal';
+import type { Peering } from '@lictor/protocol/internal';
+import { type LictorClient, stringifyJson } from '@lictor/sdk';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { mapFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Io, print } from '../../framework/io.ts';

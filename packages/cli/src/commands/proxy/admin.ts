@@ -1,7 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { readAnswer } from '@lictor/base/system';
-import type { ProxyStatus } from '@lictor/proxy';
-import type { NodeProxyStatus } from '@lictor/proxy/internal';
+import type { NodeProxyStatus, ProxyStatus } from '@lictor/proxy/internal';
 import { parseHostPort } from './config-source.ts';
 
 export interface AdminAnswer {

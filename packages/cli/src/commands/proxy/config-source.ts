@@ -1,9 +1,7 @@
-import { type HostPort, joinHostPort, splitHostPort } from '@lictor/base';
-import { sleep } from '@lictor/protocol';
+import { type HostPort, joinHostPort, sleep, splitHostPort } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { isSameName } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
-import type { ConfigSource, PublicListenerConfig } from '@lictor/proxy';
-import { DEFAULTS, parsePort } from '@lictor/proxy/internal';
+import { type ConfigSource, DEFAULTS, parsePort, type PublicListenerConfig } from '@lictor/proxy/internal';
 import { type AgentService, type LictorClient, TransportError } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';

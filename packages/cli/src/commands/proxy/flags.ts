@@ -1,4 +1,4 @@
-import { parseUpstreamFlag, type UpstreamConfig } from '@lictor/proxy';
+import { parseUpstreamFlag, type UpstreamConfig } from '@lictor/proxy/internal';
 import { describeError } from '../../framework/command.ts';
 import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
 import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';

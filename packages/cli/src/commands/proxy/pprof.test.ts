@@ -1,4 +1,5 @@
-import { FakeClock, freePort, MemoryLogger } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startLiveAgent } from '../../testing/live-agent.ts';
 import { run } from '../../testing/run.ts';

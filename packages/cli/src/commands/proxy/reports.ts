@@ -1,5 +1,4 @@
-import { formatDuration } from '@lictor/protocol';
-import type { ProxyReport } from '@lictor/protocol/internal';
+import { formatDuration, type ProxyReport } from '@lictor/protocol/internal';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
 

@@ -1,9 +1,7 @@
-import { messageOf } from '@lictor/base';
+import { LOG_LEVELS, type Logger, type LogLevel, messageOf, silentMetrics, sleep } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { createStreamWriter } from '@lictor/client-agent/internal';
-import { LOG_LEVELS, type Logger, type LogLevel, silentMetrics, sleep } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
-import { createTextLogger, jsonAccessLog, type ProxyDeps, type ProxyOptions } from '@lictor/proxy';
-import { LogFile, ProxyThreads } from '@lictor/proxy/internal';
+import { createTextLogger, jsonAccessLog, LogFile, type ProxyDeps, type ProxyOptions, ProxyThreads } from '@lictor/proxy/internal';
 import { CommandFailure } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { threadsFor } from '../../threads/threads.ts';

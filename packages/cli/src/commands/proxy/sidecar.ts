@@ -1,5 +1,4 @@
-import { createAgentControlPlane } from '@lictor/proxy';
-import { createHostedProxy, type SocketKeeper } from '@lictor/proxy/internal';
+import { createAgentControlPlane, createHostedProxy, type SocketKeeper } from '@lictor/proxy/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

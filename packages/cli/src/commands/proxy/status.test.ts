@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { ProxyStatus } from '@lictor/proxy';
+import type { ProxyStatus } from '@lictor/proxy/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../testing/run.ts';
 import { formatStatus } from './status.ts';

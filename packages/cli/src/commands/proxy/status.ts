@@ -1,7 +1,6 @@
+import { systemClock } from '@lictor/base/system';
 import type { ProxyReport } from '@lictor/protocol/internal';
-import { systemClock } from '@lictor/protocol/system';
-import type { ProxyStatus } from '@lictor/proxy';
-import type { NodeProxyStatus } from '@lictor/proxy/internal';
+import type { NodeProxyStatus, ProxyStatus } from '@lictor/proxy/internal';
 import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';

@@ -1,7 +1,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Logger, Secret } from '@lictor/protocol';
-import { readTokenFile } from '@lictor/sdk/internal';
+import type { Logger } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
+import { readTokenFile } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 
 const READABLE_BY_OTHERS = 0o004;

@@ -1,6 +1,6 @@
 import { isObject } from '@lictor/base';
-import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config';
-import { type CheckDefinition, formatDuration, type ServiceDefinition } from '@lictor/protocol';
+import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
+import { type CheckDefinition, formatDuration, type ServiceDefinition } from '@lictor/protocol/internal';
 import type { ServiceRegistration } from '@lictor/sdk';
 import { type Io, printError } from '../../framework/io.ts';
 

@@ -1,4 +1,4 @@
-import type { ExportedService } from '@lictor/sdk';
+import type { ExportedService } from '@lictor/protocol/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { stringFlag } from '../../framework/flag-types.ts';

@@ -1,5 +1,5 @@
 import { parseHostPort, splitHostPort } from '@lictor/base';
-import type { ServiceAddress, ServiceKind } from '@lictor/protocol';
+import type { ServiceAddress, ServiceKind } from '@lictor/protocol/internal';
 import type { ServiceRegistration } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

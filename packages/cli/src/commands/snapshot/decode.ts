@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import { consumeArchive, isConsulState, recordsAsJson } from '@lictor/server/internal';
 import { defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

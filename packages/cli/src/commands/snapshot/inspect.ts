@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import { inspectArchive } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { LictorError } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { LictorError } from '@lictor/protocol/internal';
 import { openArchive, planRestore, StateStore } from '@lictor/server/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';

@@ -2,7 +2,7 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';

@@ -1,6 +1,5 @@
 import { followQuery } from '@lictor/base';
-import type { TapFilter, TapPage, TapRecord } from '@lictor/protocol';
-import { missedBetween } from '@lictor/protocol/internal';
+import { missedBetween, type TapFilter, type TapPage, type TapRecord } from '@lictor/protocol/internal';
 import { type Answer, ApiError, type LictorClient } from '@lictor/sdk';
 import { describeError } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';

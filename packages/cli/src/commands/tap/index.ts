@@ -1,4 +1,4 @@
-import type { TapFilter } from '@lictor/protocol';
+import type { TapFilter } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { EXIT } from '../../framework/exit-codes.ts';
 import { integerFlag, stringFlag } from '../../framework/flag-types.ts';

@@ -1,5 +1,5 @@
 import { describeRule } from '@lictor/mesh/internal';
-import type { TapRecord } from '@lictor/protocol';
+import type { TapRecord } from '@lictor/protocol/internal';
 import { printable } from '../../text/printable.ts';
 
 /** Formats a record. The columns of fixed width come first, because later lines cannot be aligned with those that are printed. */

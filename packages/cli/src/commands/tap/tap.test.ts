@@ -1,5 +1,5 @@
-import type { TapPage, TapRecord } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import type { TapPage, TapRecord } from '@lictor/protocol/internal';
 import { type Answer, ApiError } from '@lictor/sdk';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startFakeAgent } from '../../testing/fake-agent.ts';

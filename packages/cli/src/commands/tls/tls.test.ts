@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
-import { parseCertificate } from '@lictor/pki';
+import { parseCertificate } from '@lictor/pki/internal';
 import { hasOpenssl } from '@lictor/pki/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run, type RunResult } from '../../testing/run.ts';

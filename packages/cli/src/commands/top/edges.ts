@@ -1,5 +1,5 @@
 import { describeRule } from '@lictor/mesh/internal';
-import type { TrafficEdge } from '@lictor/protocol';
+import type { TrafficEdge } from '@lictor/protocol/internal';
 import { printable } from '../../text/printable.ts';
 import type { Order, View } from './view.ts';
 

@@ -1,4 +1,4 @@
-import type { TrafficEdge } from '@lictor/protocol';
+import type { TrafficEdge } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Display, limitScrolling, pageRowsOf, renderPlain, renderScreen } from './frame.ts';

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { formatDuration, type TrafficEdge } from '@lictor/protocol';
+import { formatDuration, type TrafficEdge } from '@lictor/protocol/internal';
 import { printable } from '../../text/printable.ts';
 import { formatEdges, selectEdges, shorten } from './edges.ts';
 import type { Observation } from './observation.ts';

@@ -1,5 +1,5 @@
 import { emitKeypressEvents, type Key } from 'node:readline';
-import { type Clock, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
 import { describeError } from '../../framework/command.ts';
 import type { Io, Terminal } from '../../framework/io.ts';
 import { type Display, type Frame, limitScrolling, pageRowsOf, renderScreen } from './frame.ts';

@@ -1,4 +1,4 @@
-import { formatDuration, type ObservedTraffic } from '@lictor/protocol';
+import { formatDuration, type ObservedTraffic } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { withDeadline } from '../../framework/deadline.ts';
 import { hiddenOf } from '../../framework/hidden.ts';

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { parseHostPort } from '@lictor/base';
 import { canonicalHost } from '@lictor/mesh/internal';
-import type { ProxyStatus } from '@lictor/proxy';
-import { type AdminProxy, examineCertificates, type Finding, fault, good, presence, REMEDIES } from './examination.ts';
+import type { ProxyStatus } from '@lictor/proxy/internal';
+import { type AdminProxy, examineCertificates, fault, type Finding, good, presence, REMEDIES } from './examination.ts';
 
 type Upstream = ProxyStatus['Upstreams'][number];
 

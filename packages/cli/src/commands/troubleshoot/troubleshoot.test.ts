@@ -1,4 +1,4 @@
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type FakeAgent, startFakeAgent } from '../../testing/fake-agent.ts';
 import { run } from '../../testing/run.ts';

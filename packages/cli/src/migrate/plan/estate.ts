@@ -1,5 +1,4 @@
-import type { ConfigEntryInput } from '@lictor/sdk';
-import { apiPath } from '@lictor/sdk/internal';
+import { apiPath, type ConfigEntryInput } from '@lictor/sdk';
 import { attemptEach } from '../attempt.ts';
 import { type CatalogNode, nodeListing } from '../catalog/nodes.ts';
 import { CONSISTENT, readClusterSettings, type Settings, type Side, unlessAnswered } from '../side.ts';

@@ -1,11 +1,9 @@
 import { messageOf } from '@lictor/base';
-import { parseConfigEntry } from '@lictor/mesh';
-import { parsePolicy } from '@lictor/mesh/internal';
-import { InputError } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { parseConfigEntry, parsePolicy } from '@lictor/mesh/internal';
+import { InputError, foldName } from '@lictor/protocol/internal';
 import { kindOf, livenessOf, servicesOf } from '../catalog/nodes.ts';
 import type { AclEstate, Estate } from './estate.ts';
-import { blocks, carries, counted, differs, type PlanFinding, listed } from './finding.ts';
+import { blocks, carries, counted, differs, listed, type PlanFinding } from './finding.ts';
 
 /** The minor versions of Consul 1 whose snapshots, API and files Lictor reads. */
 const OLDEST_MINOR = 8;

@@ -1,4 +1,5 @@
-import { ConfigError, type LoadEnvironment, loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config';
+import { loadConfig, type LoadEnvironment, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config/internal';
+import { InputError } from '@lictor/protocol/internal';
 import type { Settings } from '../side.ts';
 import { blocks, carries, counted, differs, type PlanFinding } from './finding.ts';
 
@@ -9,7 +10,7 @@ export function judgeFiles(paths: readonly string[], settings: Settings, environ
   try {
     return [...judgeConfig(loadConfig({ ...NOTHING_REQUESTED, configPaths: paths }, anyMachine), paths.join(', '), settings)];
   } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
+    if (!(error instanceof InputError)) throw error;
     return error.detail
       .split('\n')
       .map((fault) => blocks('files', fault, "Correct it, or add the files and settings that the agent's command has besides."));

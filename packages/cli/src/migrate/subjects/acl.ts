@@ -1,5 +1,5 @@
 import { GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol/internal';
-import { apiPath } from '@lictor/sdk/internal';
+import { apiPath } from '@lictor/sdk';
 import { attemptEach, HeldBack } from '../attempt.ts';
 import type { Row } from '../changes.ts';
 import type { DataSubject } from '../replicator.ts';

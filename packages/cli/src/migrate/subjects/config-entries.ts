@@ -1,6 +1,5 @@
-import { CONFIG_ENTRY_KINDS } from '@lictor/protocol';
-import { ApiError, type ConfigEntryInput, type LictorClient } from '@lictor/sdk';
-import { apiPath } from '@lictor/sdk/internal';
+import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
+import { ApiError, apiPath, type ConfigEntryInput, type LictorClient } from '@lictor/sdk';
 import { attemptEach } from '../attempt.ts';
 import { digestOf, type Row } from '../changes.ts';
 import type { DataSubject } from '../replicator.ts';

@@ -1,4 +1,4 @@
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { attemptEach, HeldBack } from '../attempt.ts';
 import type { Row } from '../changes.ts';

@@ -1,5 +1,6 @@
+import type { Clock, Logger } from '@lictor/base';
 import type { OutgoingTlsOptions } from '@lictor/pki/internal';
-import type { CheckDefinition, Clock, Logger } from '@lictor/protocol';
+import type { CheckDefinition } from '@lictor/protocol/internal';
 import { CheckTls } from '../check-tls.ts';
 
 /** The definition and the dependencies of a probe. */

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 
 export interface Deadline {
   /** Aborts at the deadline or with the caller's signal. */

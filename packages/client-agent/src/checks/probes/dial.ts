@@ -1,11 +1,10 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { parseHostPort } from '@lictor/base';
-import type { ProbeContext } from './context.ts';
-import { probeTlsOptions } from './context.ts';
+import { type ProbeContext, probeTlsOptions } from './context.ts';
+import { startDeadline } from './deadline.ts';
 import { dialErrorText, timeoutText } from './go-errors.ts';
 import { explainLinkLocal, refusingLookup } from './lookup.ts';
-import { startDeadline } from './deadline.ts';
 
 /** A failed connection, with Go's text. */
 export class DialError extends Error {

@@ -1,7 +1,7 @@
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp } from 'node:http';
-import { type Backoff, isObject, joinHostPort, longestBackoffMs, messageOf } from '@lictor/base';
+import { type Backoff, type Clock, isObject, joinHostPort, longestBackoffMs, messageOf, sleep } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
-import { type Clock, formatDuration, sleep } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
 import { DEFAULT_TIMEOUT_MS, type ProbeContext, timeoutMs } from './context.ts';

@@ -3,8 +3,7 @@ import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type ChannelOptions, Client } from '@grpc/grpc-js';
 import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { proxyAuthorization, webProxyFor } from '@lictor/base/system';
-import type { ProbeContext } from './context.ts';
-import { probeTlsOptions } from './context.ts';
+import { type ProbeContext, probeTlsOptions } from './context.ts';
 
 /** The limit of a reply. A regular health reply has two bytes. */
 const MAX_REPLY_BYTES = 4096;

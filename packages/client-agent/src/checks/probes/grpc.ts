@@ -1,8 +1,7 @@
 import type { Client } from '@grpc/grpc-js';
 import { joinHostPort, parseHostPort } from '@lictor/base';
 import type { Probe, ProbeResult } from '../runner.ts';
-import type { ProbeContext } from './context.ts';
-import { timeoutMs } from './context.ts';
+import { type ProbeContext, timeoutMs } from './context.ts';
 import { startDeadline } from './deadline.ts';
 import { dialErrorText } from './go-errors.ts';
 import { resolveAllowed } from './lookup.ts';

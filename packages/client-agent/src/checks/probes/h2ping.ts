@@ -2,8 +2,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { messageOf } from '@lictor/base';
 import type { Probe } from '../runner.ts';
-import type { ProbeContext } from './context.ts';
-import { timeoutMs } from './context.ts';
+import { type ProbeContext, timeoutMs } from './context.ts';
 import { startDeadline } from './deadline.ts';
 import { dial, DialError } from './dial.ts';
 

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import type { Probe, ProbeResult } from '../runner.ts';
-import type { ProbeContext } from './context.ts';
-import { SCRIPT_TIMEOUT_MS, timeoutMs } from './context.ts';
+import { type ProbeContext, SCRIPT_TIMEOUT_MS, timeoutMs } from './context.ts';
 
 /** The unit states of systemd that are critical. Starting and stopping units are a warning. */
 const CRITICAL_STATES = new Set(['inactive', 'failed', 'deactivating', 'unknown']);

@@ -4,8 +4,8 @@ import { createServer as createHttp2Server, type Http2Server } from 'node:http2'
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Server as GrpcServer, ServerCredentials, type UntypedHandleCall } from '@grpc/grpc-js';
 import { parseHostPortOr } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { createTestCa, leafExtKeyUsageExtension, subjectAltNameExtension } from '@lictor/pki/testing';
-import { systemClock } from '@lictor/protocol/system';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
 import { createGrpcProbe } from './grpc.ts';

@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process';
 import { messageOf } from '@lictor/base';
 import { killGroup } from '@lictor/base/system';
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
-import type { ProbeContext } from './context.ts';
-import { SCRIPT_TIMEOUT_MS, timeoutMs } from './context.ts';
+import { type ProbeContext, SCRIPT_TIMEOUT_MS, timeoutMs } from './context.ts';
 import { startDeadline } from './deadline.ts';
 import { byExitCode } from './exit-code.ts';
 

@@ -1,6 +1,5 @@
 import type { Probe } from '../runner.ts';
-import type { ProbeContext } from './context.ts';
-import { timeoutMs } from './context.ts';
+import { type ProbeContext, timeoutMs } from './context.ts';
 import { dial, DialError } from './dial.ts';
 
 /** Passes when a connection opens. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { Server as GrpcServer, ServerCredentials } from '@grpc/grpc-js';
 import { createTestCa, type TestCa, type TestLeaf } from '@lictor/pki/testing';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { CheckTls } from '../check-tls.ts';
 import type { ProbeResult } from '../runner.ts';

@@ -1,5 +1,6 @@
-import { type CheckDefinition, checkDefinition, decode, silentLogger } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
+import { type CheckDefinition, checkDefinition, decode } from '@lictor/protocol/internal';
 import type { ProbeContext } from '../probes/context.ts';
 
 /** Decodes a check as a configuration file defines it. */

@@ -1,8 +1,9 @@
 import { type FakeHandlers, FakeServerRpc, readReply, writeReply } from '@lictor/api/internal/testing';
-import type { RuntimeConfig } from '@lictor/config';
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { decode, type HealthCheck, type NodeService, type ServiceDefinition, serviceDefinition, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { decode, type HealthCheck, type NodeService, type ServiceDefinition, serviceDefinition } from '@lictor/protocol/internal';
 import { type Agent, createAgent } from '../../agent.ts';
 
 /** The catalog of one node, for anti-entropy and central configuration. */

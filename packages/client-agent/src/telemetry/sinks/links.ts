@@ -3,8 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { connect } from 'node:net';
 import { Writable } from 'node:stream';
 import { callbackify } from 'node:util';
-import { messageOf } from '@lictor/base';
-import type { Clock, Logger } from '@lictor/protocol';
+import { type Clock, type Logger, messageOf } from '@lictor/base';
 
 export const RECONNECT_MS = 5_000;
 export const MAX_UNSENT_BYTES = 1024 * 1024;

@@ -1,7 +1,6 @@
 import type { Writable } from 'node:stream';
-import { type HostPort, parseHostPort } from '@lictor/base';
-import type { RuntimeConfig } from '@lictor/config';
-import type { Clock, Logger } from '@lictor/protocol';
+import { type Clock, type HostPort, type Logger, parseHostPort } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { openUnixDatagrams } from '../unix-datagrams.ts';
 import { Link, openTcp, openUdp } from './links.ts';
 import { OtlpSink } from './otlp.ts';

@@ -1,6 +1,6 @@
+import type { Clock, Logger, MetricLabels, Timer } from '@lictor/base';
 import { type Attributes, type Collector, encodeMetrics, Histogram, type Metric, OtlpClient } from '@lictor/base/telemetry';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import type { Clock, Logger, MetricLabels, Timer } from '@lictor/protocol';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from '../series.ts';
 import type { MetricsSink } from './sink.ts';
 

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { startServer } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Link, MAX_UNSENT_BYTES, RECONNECT_MS } from './links.ts';

@@ -1,4 +1,4 @@
-import type { Clock, MetricLabels, Timer } from '@lictor/protocol';
+import type { Clock, MetricLabels, Timer } from '@lictor/base';
 import type { Link } from './links.ts';
 import type { MetricsSink } from './sink.ts';
 

@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { during } from '../during.ts';
 import { fields, requestJson } from '../json.ts';
 import { readPages } from '../pages.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { regionalEndpoint } from '../../aws/endpoints.ts';
 import { findAwsIdentity } from '../../aws/identity.ts';
 import { signRequest } from '../../aws/signed-request.ts';

@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { exchange, parseEndpoint } from '../../http.ts';
 import { fields, requestJson } from '../json.ts';
 import type { Search } from '../search.ts';

@@ -1,5 +1,5 @@
 import { hash, verify, X509Certificate } from 'node:crypto';
-import { buildRoot, generatePrivateKey } from '@lictor/pki';
+import { buildRoot, generatePrivateKey } from '@lictor/pki/internal';
 import { describe, expect, it } from 'vitest';
 import { search } from '../../testing/search.ts';
 import { type Answer, type Received, serve } from '../../testing/server.ts';

@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { parseEndpoint } from '../../http.ts';
 import { during } from '../during.ts';
 import { fields, requestJson } from '../json.ts';

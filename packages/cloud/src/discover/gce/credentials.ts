@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { parseEndpoint } from '../../http.ts';
 import { during } from '../during.ts';
 import { fields, parseJson, requestJson, requestText } from '../json.ts';

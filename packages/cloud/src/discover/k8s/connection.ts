@@ -2,7 +2,7 @@ import { delimiter, join } from 'node:path';
 import { messageOf } from '@lictor/base';
 import { outputOf } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
-import { schema, Secret } from '@lictor/protocol';
+import { schema, Secret } from '@lictor/protocol/internal';
 import { type CloudRequest, parseEndpoint } from '../../http.ts';
 import { fields, parseJson } from '../json.ts';
 import type { Search } from '../search.ts';

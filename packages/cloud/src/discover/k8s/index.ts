@@ -1,5 +1,5 @@
 import { joinHostPort } from '@lictor/base';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { fields, requestJson } from '../json.ts';
 import { readPages } from '../pages.ts';
 import type { Search } from '../search.ts';

@@ -1,5 +1,5 @@
+import { generatePrivateKey } from '@lictor/pki/internal';
 import { hasOpenssl, openssl } from '@lictor/pki/testing';
-import { generatePrivateKey } from '@lictor/pki';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { search } from '../../testing/search.ts';
 import { serve } from '../../testing/server.ts';

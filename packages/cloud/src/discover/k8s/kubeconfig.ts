@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { joinHostPort } from '@lictor/base';
-import { decode, schema } from '@lictor/protocol';
+import { decode, schema } from '@lictor/protocol/internal';
 import { fields } from '../json.ts';
 import type { Search } from '../search.ts';
 

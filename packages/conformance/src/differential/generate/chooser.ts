@@ -1,5 +1,4 @@
-import { randomInteger } from '@lictor/base';
-import type { Random } from '@lictor/protocol';
+import { type Random, randomInteger } from '@lictor/base';
 
 /** Makes random choices from a seed. */
 export class Chooser {

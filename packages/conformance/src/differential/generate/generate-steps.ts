@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import type { Step } from '../step.ts';
 import { agentStep } from './agent.ts';
 import { catalogReadStep, catalogWriteStep } from './catalog.ts';

@@ -1,5 +1,5 @@
-import type { Random } from '@lictor/protocol';
-import type { CallResult, Call, Operation, Outcome } from '../operation.ts';
+import type { Random } from '@lictor/base';
+import type { Call, CallResult, Operation, Outcome } from '../operation.ts';
 
 export interface SimulationOptions {
   readonly clients: number;

@@ -1,11 +1,12 @@
-import { Secret, silentMetrics } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
-import { MemoryLogger, SteadyClock } from '@lictor/protocol/testing';
+import { silentMetrics } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
+import { MemoryLogger, SteadyClock } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
+import type { MembershipEvent } from '../../types.ts';
 import { NodeTransport } from '../node-transport.ts';
 import { LOCAL_PROFILE, type PoolOptions, type PoolProfile } from '../options.ts';
 import { GossipPool } from '../pool.ts';
-import type { MembershipEvent } from '../../types.ts';
 
 /** Runs about ten times faster than the LAN profile. */
 export const QUICK_PROFILE: PoolProfile = Object.freeze({

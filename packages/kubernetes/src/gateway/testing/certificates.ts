@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/base/testing';
+import { seededRandom } from '@lictor/base';
 import { createAuthority, issueCertificate } from '../../certificates/authority.ts';
 
 const deps = { clock: { now: () => Date.UTC(2030, 0, 1) }, random: seededRandom(1) };

@@ -1,8 +1,6 @@
 import { runToEnd } from '@lictor/base';
-import { parseConfigEntry } from '@lictor/mesh';
-import { apiGatewayConfig, compileRouteMatch, createHostTable } from '@lictor/mesh/internal';
-import type { ConfigEntry } from '@lictor/protocol';
-import type { EdgeConfig, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
+import { apiGatewayConfig, compileRouteMatch, createHostTable, parseConfigEntry } from '@lictor/mesh/internal';
+import type { ConfigEntry, EdgeConfig, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
 import { type EndpointSlice, keyOf, type KubeObject, type Pod, type Service } from '../../api/resources.ts';
 import type { Settings } from '../../common/settings.ts';
 import { NameTable } from '../../identity/name-table.ts';

@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { findCaProblem } from './certificates.ts';
 import { gatewayJwt } from './common.ts';

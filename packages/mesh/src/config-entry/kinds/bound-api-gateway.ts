@@ -1,5 +1,4 @@
-import type { schema } from '@lictor/protocol';
-import { LictorError } from '@lictor/protocol';
+import { LictorError, type schema } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, record, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { resourceReference } from './resource-reference.ts';

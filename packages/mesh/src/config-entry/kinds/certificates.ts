@@ -1,8 +1,8 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { messageOf } from '@lictor/base';
-import type { schema } from '@lictor/protocol';
-import { rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { commonFields, kept, object, string } from '../../fields.ts';
+import { rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 

@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, string } from '../../fields.ts';
+import { rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 

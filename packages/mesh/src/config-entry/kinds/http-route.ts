@@ -1,5 +1,4 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import {
   boolean,
   commonFields,
@@ -15,6 +14,7 @@ import {
   string,
   toggle,
 } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { gatewayJwt } from './common.ts';
 import { isDomainName, isHttpMethod, validateMeta } from './meta.ts';

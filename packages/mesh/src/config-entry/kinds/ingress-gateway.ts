@@ -1,7 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
-import { quote, rejected } from '../../problems.ts';
+import { foldName, type schema } from '@lictor/protocol/internal';
 import { commonFields, integer, kept, list, object, pointer, port, record, string } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { isDomainName, isHttpLike, validateMeta } from './meta.ts';

@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { joinProblems, quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
+import { joinProblems, quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { requireName, validateMeta } from './meta.ts';
 

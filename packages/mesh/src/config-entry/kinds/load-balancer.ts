@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { boolean, integer, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 
 export const loadBalancer = object({
   Policy: string(),

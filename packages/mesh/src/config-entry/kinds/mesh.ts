@@ -1,6 +1,6 @@
-import { schema } from '@lictor/protocol';
-import { rejected } from '../../problems.ts';
+import { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, kept, list, object, pointer, string } from '../../fields.ts';
+import { rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { validateTlsParameters } from './tls-parameters.ts';

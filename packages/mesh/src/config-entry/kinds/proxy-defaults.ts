@@ -1,9 +1,8 @@
 import { messageOf } from '@lictor/base';
-import { LictorError, schema } from '@lictor/protocol';
+import { LictorError, schema } from '@lictor/protocol/internal';
+import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
 import { findMetaProblems, joinProblems, quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
-import { validateLocalityMode } from './load-balancer.ts';
 import {
   accessLogs,
   envoyExtensions,
@@ -13,6 +12,7 @@ import {
   transparentProxy,
   validateMutualTlsMode,
 } from './common.ts';
+import { validateLocalityMode } from './load-balancer.ts';
 
 export const PROXY_DEFAULTS_NAME = 'global';
 

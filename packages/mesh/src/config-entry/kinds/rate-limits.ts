@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol/internal';
 import { integer, list, object, string } from '../../fields.ts';
 import { compileRegex } from '../../regex.ts';
 

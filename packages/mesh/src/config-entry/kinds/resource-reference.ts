@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { kept, list, object, opaque, string } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 
 export const resourceReference = object({ Kind: kept(string()), Name: kept(string()), SectionName: kept(string()) });
 export type ResourceReference = schema.Infer<typeof resourceReference>;

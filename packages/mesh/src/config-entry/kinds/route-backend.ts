@@ -1,5 +1,5 @@
 import { parseHostPort } from '@lictor/base';
-import type { schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol/internal';
 import { kept, list, object, string, toggle } from '../../fields.ts';
 import { quote, rejected } from '../../problems.ts';
 import { findCaProblem } from './certificates.ts';

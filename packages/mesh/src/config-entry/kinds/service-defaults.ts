@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
-import type { schema } from '@lictor/protocol';
+import type { schema } from '@lictor/protocol/internal';
+import { commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { findMetaProblems, joinProblems, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { envoyExtensions, expose, findExtensionProblems, meshGateway, transparentProxy, validateMutualTlsMode } from './common.ts';
 import { findRateLimitProblems, rateLimitsSchema } from './rate-limits.ts';
 import { findUpstreamConfigProblems, normaliseUpstreamConfig, upstreamConfig } from './upstream-config.ts';

@@ -1,8 +1,7 @@
-import { formatDuration, type schema } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { formatDuration, isSameName, type schema } from '@lictor/protocol/internal';
+import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';
 import { FilterError, parseExpression } from '../../filter/index.ts';
 import { quote, rejected } from '../../problems.ts';
-import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { loadBalancer, validateLoadBalancer, validateLocalityMode } from './load-balancer.ts';
 import { requireName, validateMeta } from './meta.ts';

@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, duration, integer, kept, list, object, pointer, string, toggle } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { HOSTNAME, REDIRECT_PATH, validateLocation } from './http-route.ts';

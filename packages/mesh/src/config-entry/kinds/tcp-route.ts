@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { quote, rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, pointer } from '../../fields.ts';
+import { quote, rejected } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';

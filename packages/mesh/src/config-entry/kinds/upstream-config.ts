@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol';
-import { rejected } from '../../problems.ts';
+import type { schema } from '@lictor/protocol/internal';
 import { integer, kept, nanoseconds, nullPointer, object, pointer, string } from '../../fields.ts';
+import { rejected } from '../../problems.ts';
 import { meshGateway } from './common.ts';
 
 const passiveHealthCheck = object({

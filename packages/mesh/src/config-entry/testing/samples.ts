@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { KINDS } from '../kinds/index.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

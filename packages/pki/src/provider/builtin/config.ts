@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import { schema, Secret } from '@lictor/protocol';
+import { schema, Secret } from '@lictor/protocol/internal';
 import { parseCertificate } from '../../certificate/index.ts';
 import { PkiError } from '../../errors.ts';
 import { parsePrivateKey, publicKeyOf, spkiDer } from '../../keys/index.ts';

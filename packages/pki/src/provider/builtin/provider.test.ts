@@ -1,5 +1,6 @@
-import { Secret } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { certificateFingerprint, parseCertificate } from '../../certificate/index.ts';
 import { createCsr, parseCsr } from '../../csr/index.ts';

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import type { Clock, Random } from '@lictor/protocol';
+import type { Clock, Random } from '@lictor/base';
 import {
   buildCrossSigned,
   buildIntermediate,
   buildLeaf,
   buildRoot,
   caCommonName,
-  type ParsedCertificate,
   parseCertificate,
+  type ParsedCertificate,
   type Signer,
 } from '../../certificate/index.ts';
 import { type CertificateRequest, verifyIntermediateCsr } from '../../csr/index.ts';

@@ -1,4 +1,4 @@
-import type { Secret } from '@lictor/protocol';
+import type { Secret } from '@lictor/protocol/internal';
 
 /**
  * The key and root of the built-in provider for one configuration. It contains the CA's private key, so it is stored only in the replicated

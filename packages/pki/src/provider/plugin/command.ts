@@ -1,4 +1,4 @@
-import { decode, DecodeError, schema } from '@lictor/protocol';
+import { decode, DecodeError, schema } from '@lictor/protocol/internal';
 import type { ParsedCertificate } from '../../certificate/index.ts';
 import { CSR_LABEL } from '../../csr/create.ts';
 import { PkiError, type PkiErrorCode } from '../../errors.ts';

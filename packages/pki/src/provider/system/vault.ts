@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
+import type { Clock } from '@lictor/base';
 import { readAnswer, requestOutside } from '@lictor/base/system';
-import type { Clock } from '@lictor/protocol';
 import { loadTlsFiles } from '../../tls/load.ts';
 import { unreadable } from '../../tls/read-file.ts';
 import { Trust } from '../../tls/trust.ts';

@@ -1,5 +1,5 @@
-import { hideInText, isObject, messageOf } from '@lictor/base';
-import { type Clock, formatDuration, type Secret } from '@lictor/protocol';
+import { type Clock, hideInText, isObject, messageOf } from '@lictor/base';
+import { formatDuration, type Secret } from '@lictor/protocol/internal';
 import { PkiError } from '../../errors.ts';
 import type { HttpAnswer, HttpRequest, HttpTransport } from './ports.ts';
 

@@ -1,4 +1,4 @@
-import { schema, Secret } from '@lictor/protocol';
+import { schema, Secret } from '@lictor/protocol/internal';
 import { PkiError } from '../../errors.ts';
 import type { TlsFiles } from '../../tls/types.ts';
 import { type CommonCaConfig, decodeCaConfig, parseCommonCaConfig, type RawCaConfig } from '../config.ts';

@@ -1,5 +1,5 @@
 import { resolve, sep } from 'node:path';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import { PkiError } from '../../errors.ts';
 import type { RawCaConfig } from '../config.ts';
 import { KUBERNETES_TOKEN_FILE } from './auth-method.ts';

@@ -1,6 +1,5 @@
-import { oneAtATime } from '@lictor/base';
-import type { Clock, Logger } from '@lictor/protocol';
-import { type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
+import { type Clock, type Logger, oneAtATime } from '@lictor/base';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/index.ts';
 import { PkiError } from '../../errors.ts';
 import { hasStatus } from './client.ts';
 import { deleteIssuer, importIssuer, type Issuer, makeDefault, readIssuer } from './issuers.ts';

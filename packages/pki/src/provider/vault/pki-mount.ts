@@ -1,4 +1,4 @@
-import type { Logger } from '@lictor/protocol';
+import type { Logger } from '@lictor/base';
 import { hasStatus, type VaultAnswer, type VaultRequest } from './client.ts';
 import type { Mount } from './config.ts';
 import type { VaultSession } from './session.ts';

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '@lictor/protocol';
+import type { Clock, Logger, Random } from '@lictor/base';
 import type { Environment, VaultTls } from './config.ts';
 import type { CredentialFileRules } from './credential-files.ts';
 

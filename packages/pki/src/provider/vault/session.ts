@@ -1,5 +1,5 @@
-import { type Backoff, backoffMs, shareCalls } from '@lictor/base';
-import { Secret, type Timer } from '@lictor/protocol';
+import { type Backoff, backoffMs, shareCalls, type Timer } from '@lictor/base';
+import { Secret } from '@lictor/protocol/internal';
 import { type AuthMethod, SECRET_LOGIN_PARAMS } from './auth-method.ts';
 import { hasStatus, policyFor, type VaultAnswer, type VaultClient, VaultError, type VaultRequest } from './client.ts';
 import type { VaultCaConfig } from './config.ts';

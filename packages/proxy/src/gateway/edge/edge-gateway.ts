@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import type { GatewayAddress, GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
-import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
+import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic/internal';
 import { proxyState } from '../../observe/status.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Gateway, GatewayPlan, ListenerPlan } from '../gateway.ts';

@@ -1,9 +1,17 @@
 import type { Socket } from 'node:net';
 import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh/internal';
-import type { IssuedCert } from '@lictor/protocol';
-import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
-import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { type CancelDial, createEdgeHandler, type DialDone, MAX_HEADER_BYTES, MISDIRECTED, TlsAcceptor } from '@lictor/traffic/internal';
+import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol/internal';
+import {
+  type CancelDial,
+  createEdgeHandler,
+  type DialDone,
+  type HttpHandler,
+  MAX_HEADER_BYTES,
+  MISDIRECTED,
+  replyLocally,
+  serveHttp,
+  TlsAcceptor,
+} from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { CountedStream } from '../../observe/stream-metrics.ts';

@@ -1,8 +1,7 @@
 import { constants, X509Certificate } from 'node:crypto';
 import type { TlsOptions } from 'node:tls';
 import { createHostTable, type Warn } from '@lictor/mesh/internal';
-import type { IssuedCert } from '@lictor/protocol';
-import type { EdgeCertificate, EdgeListener } from '@lictor/protocol/internal';
+import type { EdgeCertificate, EdgeListener, IssuedCert } from '@lictor/protocol/internal';
 import { parseTlsSettings } from '@lictor/traffic/internal';
 import { CertificateFiles, type KeyPair } from './certificate-files.ts';
 

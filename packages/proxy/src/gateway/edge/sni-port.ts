@@ -1,11 +1,10 @@
 import type { Socket } from 'node:net';
 import { messageOf } from '@lictor/base';
 import type { Warn } from '@lictor/mesh/internal';
-import type { IssuedCert } from '@lictor/protocol';
-import type { EdgeListener, ProxySnapshot } from '@lictor/protocol/internal';
+import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ServiceContext } from '../../runtime/service-context.ts';
-import type { Drainable } from '../gateway.ts';
 import { retireConnections } from '../gateway-listener.ts';
+import type { Drainable } from '../gateway.ts';
 import { SniRouter, type SniTarget } from '../sni/sni-router.ts';
 import { EdgePort, revisionOf } from './edge-port.ts';
 

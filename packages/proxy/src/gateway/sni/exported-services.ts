@@ -1,8 +1,15 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { GatewayExport } from '@lictor/protocol/internal';
-import { type HttpHandler, replyLocally, serveHttp } from '@lictor/traffic';
-import { type AuthenticatedPeer, forwardClientCert, MeshAcceptor, stripInternalHeaders } from '@lictor/traffic/internal';
+import {
+  type AuthenticatedPeer,
+  forwardClientCert,
+  type HttpHandler,
+  MeshAcceptor,
+  replyLocally,
+  serveHttp,
+  stripInternalHeaders,
+} from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import { callerOf } from '../../inbound/serve.ts';
 import type { RateLimitedLog } from '../../observe/rate-limited-log.ts';

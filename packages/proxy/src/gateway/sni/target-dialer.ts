@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
 import type { GatewayTarget } from '@lictor/protocol/internal';
-import type { HttpHandler } from '@lictor/traffic';
 import {
   type CancelDial,
   createHttp1Pool,
@@ -12,6 +11,7 @@ import {
   dialApplication,
   type DialDone,
   DirectTarget,
+  type HttpHandler,
   type HttpPool,
   unavailable,
 } from '@lictor/traffic/internal';

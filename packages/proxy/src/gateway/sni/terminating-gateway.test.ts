@@ -1,12 +1,11 @@
 import { createServer } from 'node:http';
-import { decode, type GatewayService } from '@lictor/protocol';
-import { connectProxyConfig, type ProxySnapshot } from '@lictor/protocol/internal';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
+import { connectProxyConfig, decode, type GatewayService, type ProxySnapshot } from '@lictor/protocol/internal';
 import { closed } from '@lictor/test-kit';
 import { describe, expect, it, vi } from 'vitest';
-import { TUNNEL_PROTOCOL, encodeFrame, FRAME } from '../../tunnel/frame.ts';
 import { Callee, probe } from '../../testing/callee.ts';
 import { rawClient, readToEnd } from '../../testing/raw-client.ts';
+import { encodeFrame, FRAME, TUNNEL_PROTOCOL } from '../../tunnel/frame.ts';
 
 const Host = '127.0.0.1';
 const ServerName = 'api.default.dc1.internal.test.consul';

@@ -1,4 +1,5 @@
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import type { NodeId } from '../../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../../core/membership.ts';
 import { DEFAULT_LIMITS } from '../../core/options.ts';

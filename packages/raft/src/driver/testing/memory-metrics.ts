@@ -1,4 +1,4 @@
-import type { MetricLabels, Metrics } from '@lictor/protocol';
+import type { MetricLabels, Metrics } from '@lictor/base';
 
 export interface Metric {
   readonly kind: 'gauge' | 'counter' | 'sample';

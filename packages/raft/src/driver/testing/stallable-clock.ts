@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@lictor/protocol';
+import type { Clock, Timer } from '@lictor/base';
 
 /** One process's view of a shared clock. While the process stalls, its timers wait. */
 export class StallableClock implements Clock {

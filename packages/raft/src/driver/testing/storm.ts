@@ -1,6 +1,5 @@
-import { randomInteger, toError } from '@lictor/base';
-import { type Random, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { type Random, randomInteger, seededRandom, silentMetrics, toError } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import type { NodeId } from '../../core/entry.ts';
 import { RaftError } from '../../core/errors.ts';
 import { EMPTY_MEMBERSHIP } from '../../core/membership.ts';

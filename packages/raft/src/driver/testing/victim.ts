@@ -1,8 +1,8 @@
 // Runs a single server on a real disk until it is killed: `node victim.ts <folder>`. It proposes 1, 2, 3... and prints each acknowledged
 // number.
 import { join } from 'node:path';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import { EMPTY_MEMBERSHIP } from '../../core/membership.ts';
 import { DEFAULT_LIMITS } from '../../core/options.ts';
 import { levelDisk } from '../../storage/level-disk.ts';

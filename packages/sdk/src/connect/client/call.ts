@@ -1,8 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import { Duplex, Readable } from 'node:stream';
 import { toError } from '@lictor/base';
-import type { BodySink, HeaderList, HttpHandler } from '@lictor/traffic';
-import { DISCARD } from '@lictor/traffic/internal';
+import { type BodySink, DISCARD, type HeaderList, type HttpHandler } from '@lictor/traffic/internal';
 import { headerRecord } from '../header-list.ts';
 import { MeshError } from '../mesh-error.ts';
 import type { DispatchController, DispatchHandler } from './handler.ts';

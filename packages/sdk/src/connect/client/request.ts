@@ -1,8 +1,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { type ParsedUrlQueryInput, stringify } from 'node:querystring';
 import { HTTP_TOKEN } from '@lictor/protocol/internal';
-import { getHeader, type HttpRequest, removeHeader, setHeader } from '@lictor/traffic';
-import { type Caller, RequestNotes } from '@lictor/traffic/internal';
+import { type Caller, getHeader, type HttpRequest, removeHeader, RequestNotes, setHeader } from '@lictor/traffic/internal';
 import { MeshError } from '../mesh-error.ts';
 
 /** The options of undici's `dispatch` that apply in the mesh. */

@@ -1,7 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { toError } from '@lictor/base';
-import type { Timer } from '@lictor/protocol';
+import { type Timer, toError } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import type { AgentLink } from '../agent-link.ts';
 import { MeshError } from '../mesh-error.ts';

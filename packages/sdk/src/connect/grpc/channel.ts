@@ -2,11 +2,10 @@ import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { messageOf } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
-import type { HttpFailure, HttpHandler } from '@lictor/traffic';
-import { HTTP2_ONLY_CALLER, serveHttp2, type Upstream } from '@lictor/traffic/internal';
+import { HTTP2_ONLY_CALLER, type HttpFailure, type HttpHandler, serveHttp2, type Upstream } from '@lictor/traffic/internal';
 import type { AgentLink } from '../agent-link.ts';
-import { Mesh } from '../mesh.ts';
 import { MeshError } from '../mesh-error.ts';
+import { Mesh } from '../mesh.ts';
 import { parseUpstreamName } from '../upstream-name.ts';
 import { Loopback, type LoopbackAddress } from './loopback.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { FakeClock } from '@lictor/protocol/testing';
 import { Loopback } from './loopback.ts';
 
 async function start() {

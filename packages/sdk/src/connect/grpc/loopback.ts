@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 
 export interface LoopbackAddress {
   readonly host: string;

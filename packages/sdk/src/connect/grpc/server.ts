@@ -1,9 +1,8 @@
 import { createServer, type Server } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { getHeader, type HeaderList } from '@lictor/traffic';
+import { connectionKey, getHeader, type HeaderList } from '@lictor/traffic/internal';
 import { groupHeaders } from '../header-list.ts';
 import { Mesh } from '../mesh.ts';
-import { connectionKey } from '@lictor/traffic/internal';
 import type { Authorize } from '../server/authorize.ts';
 import { callerOf, identityOfRequest, maybeCaller, type MeshCaller, type VerifiedCaller } from '../server/caller.ts';
 import type { MeshServerOptions } from '../server/servers.ts';

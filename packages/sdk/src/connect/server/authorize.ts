@@ -1,6 +1,13 @@
 import { isFailedResponse } from '@lictor/mesh/internal';
-import { type BodySink, type HeaderList, type HttpRequest, replyLocally, type ResponseSink } from '@lictor/traffic';
-import { type InboundRules, RequestNotes } from '@lictor/traffic/internal';
+import {
+  type BodySink,
+  type HeaderList,
+  type HttpRequest,
+  type InboundRules,
+  replyLocally,
+  RequestNotes,
+  type ResponseSink,
+} from '@lictor/traffic/internal';
 
 /** The response with which the inbound layers refuse a request. */
 export interface RefusalResponse {

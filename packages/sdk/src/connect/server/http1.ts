@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { HeaderList, HttpRequest } from '@lictor/traffic';
+import type { HeaderList, HttpRequest } from '@lictor/traffic/internal';
 import { applyHeaderChanges, groupHeaders, ruleHeaders } from '../header-list.ts';
 import type { Authorize, RefusalResponse } from './authorize.ts';
 import { identityOfRequest, maybeCaller, type MeshCaller } from './caller.ts';

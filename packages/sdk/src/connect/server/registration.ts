@@ -1,9 +1,8 @@
 import type { AddressInfo } from 'node:net';
-import { doneWithin, messageOf } from '@lictor/base';
-import { sleep } from '@lictor/protocol';
-import type { AgentLink } from '../agent-link.ts';
+import { doneWithin, messageOf, sleep } from '@lictor/base';
 import type { ServiceRegistration } from '../../endpoints/agent-types.ts';
 import { ApiError } from '../../errors.ts';
+import type { AgentLink } from '../agent-link.ts';
 import { hasListener } from './shared-port.ts';
 
 /** Fields that replace those of a server's registration, such as `Address`, `Tags` and `Meta`. `Checks` are added to its own check. */

@@ -1,6 +1,6 @@
 import cluster from 'node:cluster';
 import { type AddressInfo, connect, type ListenOptions, type Server } from 'node:net';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 
 const PROBE_TIMEOUT_MS = 1000;
 const LOOPBACK_OF: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };

@@ -1,7 +1,15 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type AclPolicy, type AclReplicaHashes, type AclRole, type AclToken, decode } from '@lictor/protocol';
-import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import {
+  type AclPolicy,
+  aclPolicy,
+  type AclReplicaHashes,
+  type AclRole,
+  aclRole,
+  type AclToken,
+  aclToken,
+  decode,
+} from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { changeBatches } from './changes.ts';
 

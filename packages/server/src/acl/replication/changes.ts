@@ -1,5 +1,5 @@
 import type { SliceQueue } from '@lictor/base/system';
-import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol';
+import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol/internal';
 import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
 import { fetchRows, inBatches, readBatch } from '../../replication/batches.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';

@@ -1,5 +1,4 @@
-import { decode, NO_TOKEN, Secret } from '@lictor/protocol';
-import { aclPolicy, aclToken } from '@lictor/protocol/internal';
+import { aclPolicy, aclToken, decode, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
 import { aclPoliciesTable, aclTokensTable } from '../../state/tables/acl.ts';

@@ -1,5 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import type { AclReplicationStatus, Secret } from '@lictor/protocol';
+import type { AclReplicationStatus, Secret } from '@lictor/protocol/internal';
 import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
 import { createBatchPacer } from '../../replication/batches.ts';
 import {

@@ -1,6 +1,6 @@
-import { type Backoff, backoffMs } from '@lictor/base';
+import { type Backoff, backoffMs, sleep } from '@lictor/base';
 import { fields } from '@lictor/mesh/internal';
-import { LictorError, schema, sleep } from '@lictor/protocol';
+import { LictorError, schema } from '@lictor/protocol/internal';
 import { decodeSettings, parseEndpoint } from '../settings.ts';
 import { type MethodConfig, type OutboundRequest, refuse, type VerifiedIdentity, type Verifier, type VerifierDeps } from '../verifier.ts';
 import { type IamCaller, type IamEntity, parseIamCaller, parseIamEntity } from './answers.ts';

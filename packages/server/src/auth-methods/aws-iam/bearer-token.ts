@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { decodeJson } from '../json.ts';
 import { type OutboundRequest, refuse } from '../verifier.ts';
 

@@ -1,5 +1,5 @@
 import { type JwtKey, readKeySet } from '@lictor/pki/internal';
-import { LictorError, schema } from '@lictor/protocol';
+import { LictorError, schema } from '@lictor/protocol/internal';
 import { fetchAnswer, fetchJson } from '../json.ts';
 import { isCertificatePem, parseEndpoint, urlBelow } from '../settings.ts';
 import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';

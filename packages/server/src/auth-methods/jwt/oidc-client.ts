@@ -1,5 +1,6 @@
 import { createPrivateKey, hash, type KeyObject } from 'node:crypto';
-import { randomUuid, schema } from '@lictor/protocol';
+import { randomUuid } from '@lictor/base';
+import { schema } from '@lictor/protocol/internal';
 import { SignJWT } from 'jose';
 import { decodeJson, fetchAnswer, fetchJson } from '../json.ts';
 import { refuse, refuseWithin, type VerifierDeps } from '../verifier.ts';

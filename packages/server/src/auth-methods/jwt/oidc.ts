@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { OidcAuthUrlRequest, OidcCallbackRequest } from '@lictor/protocol';
+import type { OidcAuthUrlRequest, OidcCallbackRequest } from '@lictor/protocol/internal';
 import { type BrowserLogin, type MethodConfig, refuse, type Verifier, type VerifierDeps } from '../verifier.ts';
 import { describeMappings, identityOfClaims } from './mappings.ts';
 import { type Authorization, OidcClient } from './oidc-client.ts';

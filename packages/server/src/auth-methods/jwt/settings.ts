@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { decodeSettings } from '../settings.ts';
 import { type MethodConfig, refuse } from '../verifier.ts';
 

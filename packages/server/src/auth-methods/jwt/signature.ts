@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
-import { schema } from '@lictor/protocol';
+import { schema } from '@lictor/protocol/internal';
 import { compactVerify, decodeProtectedHeader, type JWK, type ProtectedHeaderParameters } from 'jose';
 import { decodeJson } from '../json.ts';
 import { refuse } from '../verifier.ts';

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, hash, randomUUID, sign } from 'node:crypto';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { type ProviderAnswer, serveProvider } from './provider.ts';
 
 /** Signs JWTs without the library that verifies them. */

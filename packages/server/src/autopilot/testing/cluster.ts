@@ -1,6 +1,5 @@
-import type { RaftStats } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT, type RaftConfiguration } from '@lictor/protocol/internal';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { DEFAULT_AUTOPILOT, type RaftConfiguration, type RaftStats } from '@lictor/protocol/internal';
 import type { ServerDirectory, ServerMember } from '../../cluster/directory.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import { createScriptedConsensus, type ScriptedConsensus } from '../../testing/consensus.ts';

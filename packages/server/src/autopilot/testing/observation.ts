@@ -1,6 +1,5 @@
-import type { AutopilotFields, RaftStats } from '@lictor/protocol';
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
-import type { ServerStatus, ServerMember } from '../../cluster/directory.ts';
+import { type AutopilotFields, DEFAULT_AUTOPILOT, type RaftStats } from '@lictor/protocol/internal';
+import type { ServerMember, ServerStatus } from '../../cluster/directory.ts';
 import { trackServers } from '../track.ts';
 import type { Assessment, Observation, ServerSample, TrackedServer } from '../types.ts';
 

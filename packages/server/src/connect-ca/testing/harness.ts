@@ -1,3 +1,5 @@
+import { seededRandom, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { allowAll } from '@lictor/mesh/internal';
 import {
   type BuiltinCaDependencies,
@@ -9,9 +11,8 @@ import {
   splitPemBundle,
   TrustBundle,
   verifyPeer,
-} from '@lictor/pki';
-import { type CaConfigurationRequest, type CaRoot, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+} from '@lictor/pki/internal';
+import type { CaConfigurationRequest, CaRoot } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, expect } from 'vitest';
 import { connectCaCommands } from '../../fsm/commands/connect-ca.ts';
 import { FEATURE_LEVEL_RAISE, featureLevelCommands } from '../../fsm/commands/feature-level.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { messageOf } from '@lictor/base';
+import { type Clock, messageOf, seededRandom } from '@lictor/base';
 import {
   BuiltinCaProvider,
   type CaProvider,
@@ -15,10 +15,8 @@ import {
   PkiError,
   type PkiErrorCode,
   type SpiffeId,
-} from '@lictor/pki';
+} from '@lictor/pki/internal';
 import { MemoryCaStore } from '@lictor/pki/testing';
-import type { Clock } from '@lictor/protocol';
-import { seededRandom } from '@lictor/protocol/testing';
 
 export const SIGNER_TOKEN = 'hvs.signer/token+1';
 

@@ -1,3 +1,4 @@
+import type { Clock } from '@lictor/base';
 import {
   buildLeaf,
   type BuiltinCaDependencies,
@@ -11,8 +12,7 @@ import {
   parseCsr,
   PkiError,
   type Signer,
-} from '@lictor/pki';
-import type { Clock } from '@lictor/protocol';
+} from '@lictor/pki/internal';
 
 /** What an `IntermediateProvider` keeps outside of the cluster, so that the providers of all leaders find it. */
 export class IntermediateStore {

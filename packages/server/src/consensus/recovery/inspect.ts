@@ -1,7 +1,7 @@
 import { access, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf } from '@lictor/base';
-import { LictorError, type Logger } from '@lictor/protocol';
+import { type Logger, messageOf } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import {
   decodeMembership,
   DiskLogStore,
@@ -14,9 +14,9 @@ import {
   type StoredLog,
   type StoredSnapshot,
   systemFiles,
-} from '@lictor/raft';
-import { type Identity, readIdentity } from '../raft-directory.ts';
+} from '@lictor/raft/internal';
 import { PEERS_FILE } from '../peers-file.ts';
+import { type Identity, readIdentity } from '../raft-directory.ts';
 import { warnOfTornWrite } from '../storage.ts';
 
 /**

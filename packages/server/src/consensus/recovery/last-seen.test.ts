@@ -1,9 +1,10 @@
-import { LictorError, silentLogger, silentMetrics } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
-import { systemFiles } from '@lictor/raft';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { LictorError } from '@lictor/protocol/internal';
+import { systemFiles } from '@lictor/raft/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createServerConfig } from '../../config.ts';
 import { createServer, type Server } from '../../server.ts';

@@ -1,5 +1,6 @@
-import { type Clock, formatDuration, LictorError, type Logger, type Timer } from '@lictor/protocol';
-import type { SnapshotFiles } from '@lictor/raft';
+import type { Clock, Logger, Timer } from '@lictor/base';
+import { formatDuration, LictorError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import { readSmallFile, writeSmallFile } from '../small-files.ts';
 
 export interface LastSeenDeps {

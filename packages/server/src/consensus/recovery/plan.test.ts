@@ -1,9 +1,9 @@
-import { EMPTY_MEMBERSHIP } from '@lictor/raft';
+import { EMPTY_MEMBERSHIP } from '@lictor/raft/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodePeers } from '../peers-file.ts';
-import { planRecovery } from './plan.ts';
 import type { Survivor } from './inspect.ts';
+import { planRecovery } from './plan.ts';
 
 const ADDRESSES = { a: 'a:1', b: 'b:1', c: 'c:1', d: 'd:1', e: 'e:1' };
 

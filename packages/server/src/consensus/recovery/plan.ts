@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { Peer } from '../peers-file.ts';
 import type { Survivor } from './inspect.ts';
 

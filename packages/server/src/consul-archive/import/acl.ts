@@ -1,6 +1,6 @@
+import { type Random, randomUuid } from '@lictor/base';
 import { parsePolicy } from '@lictor/mesh/internal';
-import { type AclPolicy, type AclToken, type Random, randomUuid } from '@lictor/protocol';
-import { GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
+import { type AclPolicy, type AclToken, GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
 import { toRow } from '../../acl/rows.ts';
 import { hasUsableSecret } from '../../fsm/commands/acl.ts';
 import { aclPoliciesTable, aclTokensTable } from '../../state/tables/acl.ts';

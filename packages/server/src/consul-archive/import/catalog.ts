@@ -1,6 +1,6 @@
-import type { HealthCheck, NodeService, RaftIndex } from '@lictor/protocol';
-import { isName } from '../../fsm/catalog/guards.ts';
+import type { HealthCheck, NodeService, RaftIndex } from '@lictor/protocol/internal';
 import { byKeyOrder } from '../../fsm/catalog/checks.ts';
+import { isName } from '../../fsm/catalog/guards.ts';
 import { SERF_HEALTH_CHECK_ID } from '../../fsm/catalog/nodes.ts';
 import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow } from '../../fsm/catalog/rows.ts';
 import { checkGroupsTable, checksTable } from '../../state/tables/checks.ts';

@@ -1,8 +1,13 @@
 import { messageOf, type Steps } from '@lictor/base';
-import { encodeConfigEntry, parseConfigEntry, type ServiceIntentions } from '@lictor/mesh';
-import { createIntentionsEntry, encodeIntentionsEntry, validateExtensions } from '@lictor/mesh/internal';
-import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
+import {
+  createIntentionsEntry,
+  encodeConfigEntry,
+  encodeIntentionsEntry,
+  parseConfigEntry,
+  type ServiceIntentions,
+  validateExtensions,
+} from '@lictor/mesh/internal';
+import { type ConfigEntry, DEFAULT_NAMESPACE, WILDCARD } from '@lictor/protocol/internal';
 import { configEntriesTable, configEntryKey, objectsOf } from '../../state/tables/config-entries.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import type { RecordData } from '../read/records.ts';

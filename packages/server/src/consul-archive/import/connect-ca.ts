@@ -1,8 +1,7 @@
-import { messageOf } from '@lictor/base';
-import { parseCertificate } from '@lictor/pki';
-import { BUILTIN_PROVIDER, builtinRecordIdOf, parseBuiltinCaConfig } from '@lictor/pki/internal';
-import type { CaConfiguration, CaRoot, RaftIndex } from '@lictor/protocol';
 import { X509Certificate } from 'node:crypto';
+import { messageOf } from '@lictor/base';
+import { BUILTIN_PROVIDER, builtinRecordIdOf, parseBuiltinCaConfig, parseCertificate } from '@lictor/pki/internal';
+import type { CaConfiguration, CaRoot, RaftIndex } from '@lictor/protocol/internal';
 import { isSameCertificate } from '../../connect-ca/roots.ts';
 import { caConfigTable, caCountersTable, caProviderTable, caRootsTable, SERIAL_COUNTER } from '../../state/tables/connect-ca.ts';
 import type { StateReader, Table } from '../../state/types.ts';

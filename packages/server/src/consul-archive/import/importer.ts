@@ -1,5 +1,5 @@
-import { messageOf, type Steps } from '@lictor/base';
-import { LictorError, type Random } from '@lictor/protocol';
+import { messageOf, type Random, type Steps } from '@lictor/base';
+import { LictorError } from '@lictor/protocol/internal';
 import { bootstrapRow } from '../../fsm/commands/acl.ts';
 import type { DecodedSnapshot } from '../../fsm/snapshot/index.ts';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';

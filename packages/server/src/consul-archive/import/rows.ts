@@ -1,5 +1,5 @@
 import type { Steps } from '@lictor/base';
-import type { RaftIndex } from '@lictor/protocol';
+import type { RaftIndex } from '@lictor/protocol/internal';
 import { guardRowsOf } from '../../fsm/snapshot/decode.ts';
 import { TableLoader } from '../../state/table-loader.ts';
 import type { TableState } from '../../state/table-state.ts';

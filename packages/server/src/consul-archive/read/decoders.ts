@@ -1,6 +1,5 @@
 import { isObject, messageOf } from '@lictor/base';
-import { schema } from '@lictor/protocol';
-import { foldKey } from '@lictor/protocol/internal';
+import { foldKey, schema } from '@lictor/protocol/internal';
 import { type Cursor, Truncated } from './cursor.ts';
 import { formatGoAddress, formatGoTime } from './go-values.ts';
 

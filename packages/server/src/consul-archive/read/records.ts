@@ -1,4 +1,3 @@
-import { type ConfigEntry, schema } from '@lictor/protocol';
 import {
   aclAuthMethod,
   aclBindingRule,
@@ -8,6 +7,7 @@ import {
   autopilotConfiguration,
   caConfiguration,
   caRoot,
+  type ConfigEntry,
   healthCheck,
   intention,
   kvEntry,
@@ -16,6 +16,7 @@ import {
   nodeService,
   preparedQueryDefinition,
   raftIndex,
+  schema,
   session,
 } from '@lictor/protocol/internal';
 import type { Message } from './protobuf.ts';

@@ -1,6 +1,6 @@
 import { messageOf, type Steps } from '@lictor/base';
 import { adoptConfigEntry, configEntryTypeOf } from '@lictor/mesh/internal';
-import { LictorError, type RaftIndex, schema } from '@lictor/protocol';
+import { LictorError, type RaftIndex, schema } from '@lictor/protocol/internal';
 import { MAX_RECORD_BYTES } from '../../fsm/snapshot/format.ts';
 import { Cursor, Truncated } from './cursor.ts';
 import { compileDecoder, type Decoder, readFreeForm } from './decoders.ts';

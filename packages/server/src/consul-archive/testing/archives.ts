@@ -1,4 +1,4 @@
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import { createMeta, writeArchive } from '../../fsm/snapshot/archive.ts';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 

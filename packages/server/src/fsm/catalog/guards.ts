@@ -1,5 +1,4 @@
-import { type HealthCheck, schema } from '@lictor/protocol';
-import { healthCheck, node, nodeService } from '@lictor/protocol/internal';
+import { type HealthCheck, healthCheck, node, nodeService, schema } from '@lictor/protocol/internal';
 import { withoutIndexes } from '../without-indexes.ts';
 import type { NodeFields } from './nodes.ts';
 import type { ServiceFields } from './rows.ts';

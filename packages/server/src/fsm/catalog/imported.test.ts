@@ -1,4 +1,4 @@
-import { decode } from '@lictor/protocol';
+import { decode } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { catalogReads, catalogWrites } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';

@@ -1,5 +1,4 @@
-import { decode, type RaftIndex, schema } from '@lictor/protocol';
-import { healthCheck, node, serviceAddress, weights } from '@lictor/protocol/internal';
+import { decode, healthCheck, node, type RaftIndex, schema, serviceAddress, weights } from '@lictor/protocol/internal';
 import { checkGroupKey, checkKey } from '../../state/tables/checks.ts';
 import {
   type Imported,

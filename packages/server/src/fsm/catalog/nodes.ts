@@ -1,17 +1,17 @@
-import type { Node } from '@lictor/protocol';
+import type { Node } from '@lictor/protocol/internal';
 import { checkGroupKey, checkGroupsTable, checkKey, checksTable } from '../../state/tables/checks.ts';
 import { coordinateKey, coordinatesTable } from '../../state/tables/coordinates.ts';
-import { rowKey, keyPrefix } from '../../state/tables/keys.ts';
+import { keyPrefix, rowKey } from '../../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { featureLevelOf } from '../features.ts';
+import { invalidateSessionsForNode } from '../sessions.ts';
 import { CommandFailure } from '../types.ts';
 import { removeCheck } from './checks.ts';
 import { makeCheckGroup, makeNodeRow } from './rows.ts';
 import { sameContent } from './same-content.ts';
 import { removeService } from './services.ts';
-import { invalidateSessionsForNode } from '../sessions.ts';
 
 /** The check that the leader maintains for every node that runs an agent. */
 export const SERF_HEALTH_CHECK_ID = 'serfHealth';

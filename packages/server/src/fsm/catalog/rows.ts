@@ -1,7 +1,6 @@
 import { sameValue } from '@lictor/base';
 import { validateWeights } from '@lictor/mesh/internal';
-import { type HealthCheck, type Node, type NodeService, schema } from '@lictor/protocol';
-import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
+import { type HealthCheck, type Node, node as nodeSchema, type NodeService, nodeService, schema } from '@lictor/protocol/internal';
 import type { CheckGroup } from '../../state/tables/checks.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 

@@ -1,4 +1,4 @@
-import type { HealthCheck, Node } from '@lictor/protocol';
+import type { HealthCheck, Node } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-register.ts';
 import { registration } from '../../testing/endpoints.ts';

@@ -1,13 +1,13 @@
-import type { HealthCheck, Node, NodeService, TxnResult } from '@lictor/protocol';
+import type { HealthCheck, Node, NodeService, TxnResult } from '@lictor/protocol/internal';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { CommandFailure } from '../types.ts';
 import { ensureCheck, removeCheck } from './checks.ts';
+import { isHealthCheck, isNodeFields, isServiceFields } from './guards.ts';
 import { ensureNode, findNodeById, removeNode } from './nodes.ts';
 import { ensureService, removeService } from './services.ts';
-import { isHealthCheck, isNodeFields, isServiceFields } from './guards.ts';
 
 type Verb = 'set' | 'cas' | 'get' | 'delete' | 'delete-cas';
 /** The row after the operation, or undefined after a removal. A string is the error for which the transaction must roll back. */

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule } from '@lictor/protocol/internal';
+import { aclAuthMethod, aclBindingRule, schema } from '@lictor/protocol/internal';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';

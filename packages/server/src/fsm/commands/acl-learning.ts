@@ -1,6 +1,5 @@
 import { MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from '@lictor/mesh/internal';
-import { type AclResource, schema } from '@lictor/protocol';
-import { aclObservation } from '@lictor/protocol/internal';
+import { aclObservation, type AclResource, schema } from '@lictor/protocol/internal';
 import { aclLearningModesTable, aclObservationsTable, type ObservationRecord } from '../../state/tables/acl-learning.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
+import { aclPolicy, aclRole, aclToken, schema } from '@lictor/protocol/internal';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import type { StateTxn } from '../../state/types.ts';

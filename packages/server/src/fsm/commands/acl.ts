@@ -1,5 +1,4 @@
-import { type AclLink, type AclPolicy, type AclRole, type AclToken, schema } from '@lictor/protocol';
-import { aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
+import { type AclLink, type AclPolicy, aclPolicy, type AclRole, aclRole, type AclToken, aclToken, schema } from '@lictor/protocol/internal';
 import { aclAuthMethodsTable, aclPoliciesTable, aclRolesTable, aclTokensTable, HIDDEN_SECRET } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { type SystemMetadata, systemMetadataTable } from '../../state/tables/system.ts';

@@ -1,10 +1,9 @@
-import { type AutopilotFields, schema } from '@lictor/protocol';
-import { autopilotConfiguration } from '@lictor/protocol/internal';
+import { autopilotConfiguration, type AutopilotFields, schema } from '@lictor/protocol/internal';
 import { AUTOPILOT_KEY, autopilotTable } from '../../state/tables/autopilot.ts';
 import type { StateTxn } from '../../state/types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 import type { CommandHandlers } from '../types.ts';
 import { withoutIndexes } from '../without-indexes.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const AUTOPILOT_SET_CONFIG = 'autopilot.set-config';
 

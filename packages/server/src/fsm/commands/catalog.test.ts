@@ -1,9 +1,9 @@
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import fc from 'fast-check';
-import type { CheckServiceNode } from '@lictor/protocol';
 import { describe, expect, it } from 'vitest';
+import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-register.ts';
 import { catalogReads } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';
-import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-register.ts';
 import { StateStore } from '../../state/store.ts';
 import { virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';

@@ -1,14 +1,14 @@
 import { isObject } from '@lictor/base';
-import type { HealthCheck } from '@lictor/protocol';
+import type { HealthCheck } from '@lictor/protocol/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { ensureCheck, removeCheck } from '../catalog/checks.ts';
+import { isHealthCheck, isNodeFields, isServiceFields } from '../catalog/guards.ts';
 import { ensureNode, type NodeFields, removeNode } from '../catalog/nodes.ts';
 import type { ServiceFields } from '../catalog/rows.ts';
 import { ensureService, removeService } from '../catalog/services.ts';
-import { isHealthCheck, isNodeFields, isServiceFields } from '../catalog/guards.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const CATALOG_REGISTER = 'catalog.register';
 export const CATALOG_DEREGISTER = 'catalog.deregister';

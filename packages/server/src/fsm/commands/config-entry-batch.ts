@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
 import { findGraphProblem, mutualTlsProblem, type ProposedChange } from '../config-entries/graph.ts';
 import { readConfigEntry, storeConfigEntry } from '../config-entries/write.ts';

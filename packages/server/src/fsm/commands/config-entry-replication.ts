@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { type ConfigEntryId, foldName } from '@lictor/protocol/internal';
+import { type ConfigEntry, type ConfigEntryId, foldName } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
 import { findGraphProblem, type ProposedChange } from '../config-entries/graph.ts';
 import { readConfigEntry, removeStoredEntry, storeConfigEntry } from '../config-entries/write.ts';

@@ -1,12 +1,12 @@
 import { isObject } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
 import { isName } from '../catalog/guards.ts';
 import { isConfigEntry } from '../config-entries/guards.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
-import { type NameRule, nameKeyOf } from '../config-entries/name-rule.ts';
+import { nameKeyOf, type NameRule } from '../config-entries/name-rule.ts';
 import { putConfigEntry, readConfigEntry, removeConfigEntry } from '../config-entries/write.ts';
 import type { CommandFailure, CommandHandlers } from '../types.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const CONFIG_ENTRY_APPLY = 'config-entry.apply';
 export const CONFIG_ENTRY_DELETE = 'config-entry.delete';

@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import { type CaConfiguration, type CaRoot, schema } from '@lictor/protocol';
-import { caConfiguration, caRoot } from '@lictor/protocol/internal';
+import { type CaConfiguration, caConfiguration, type CaRoot, caRoot, schema } from '@lictor/protocol/internal';
 import {
   CA_CONFIG_KEY,
   caConfigTable,
@@ -12,9 +11,9 @@ import {
   SERIAL_COUNTER,
 } from '../../state/tables/connect-ca.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';
 import { withoutIndexes } from '../without-indexes.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const CA_SET_CONFIG = 'connect-ca.set-config';
 export const CA_SET_ROOTS = 'connect-ca.set-roots';

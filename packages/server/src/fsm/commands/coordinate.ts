@@ -1,12 +1,11 @@
 import { sameValue } from '@lictor/base';
-import { type NodeCoordinate, schema } from '@lictor/protocol';
-import { nodeCoordinate } from '@lictor/protocol/internal';
+import { type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol/internal';
 import { coordinateKey, coordinatesTable } from '../../state/tables/coordinates.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { isName } from '../catalog/guards.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 import type { CommandHandlers } from '../types.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const COORDINATE_BATCH_UPDATE = 'coordinate.batch-update';
 

@@ -1,12 +1,11 @@
 import { isObject } from '@lictor/base';
-import { schema } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import { intentionRequest, schema } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 import { editIntentions, type IntentionEdit } from '../config-entries/intentions.ts';
 import { nameKeyOf } from '../config-entries/name-rule.ts';
 import { putConfigEntry, removeConfigEntry } from '../config-entries/write.ts';
 import type { CommandFailure, CommandHandlers } from '../types.ts';
+import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const INTENTION_APPLY = 'intention.apply';
 

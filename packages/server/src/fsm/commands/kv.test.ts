@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { kvWrite } from '@lictor/protocol/internal';
+import { kvWrite, schema } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isKvWrite } from './kv.ts';

@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import { KV_OPERATIONS, type KvEntry, type KvOperation, type KvWrite } from '@lictor/protocol';
+import { KV_OPERATIONS, type KvEntry, type KvOperation, type KvWrite } from '@lictor/protocol/internal';
 import { kvTable } from '../../state/tables/kv.ts';
 import { lockDelaysTable, MAX_LOCK_DELAY_MS } from '../../state/tables/lock-delays.ts';
 import { sessionsTable } from '../../state/tables/sessions.ts';

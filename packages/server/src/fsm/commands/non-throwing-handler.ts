@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
 import { CommandFailure } from '../types.ts';
 

@@ -1,5 +1,5 @@
 import { sameValue } from '@lictor/base';
-import { LictorError, schema } from '@lictor/protocol';
+import { LictorError, schema } from '@lictor/protocol/internal';
 import { rowKey } from '../../state/tables/keys.ts';
 import {
   type ClusterIdentity,

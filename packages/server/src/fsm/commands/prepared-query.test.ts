@@ -1,10 +1,9 @@
-import { decode } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { decode, preparedQueryDefinition } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { MAX_QUERIES } from '../prepared-query/guards.ts';
-import { preparedQueriesTable } from '../../state/tables/prepared-queries.ts';
 import { StateStore } from '../../state/store.ts';
+import { preparedQueriesTable } from '../../state/tables/prepared-queries.ts';
 import { createTestStore, decodeSnapshotNow, type TestStore } from '../../testing/store.ts';
+import { MAX_QUERIES } from '../prepared-query/guards.ts';
 import { encodeSnapshot } from '../snapshot/index.ts';
 import { PREPARED_QUERY_DELETE, PREPARED_QUERY_SET } from './prepared-query.ts';
 

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Steps } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { MAX_ENTRY_BYTES } from '../../msgpack/measure.ts';
 import { restoreChunksTable } from '../../state/tables/restore-chunks.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';

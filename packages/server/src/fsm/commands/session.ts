@@ -1,5 +1,4 @@
-import { schema, type Session } from '@lictor/protocol';
-import { session } from '@lictor/protocol/internal';
+import { schema, type Session, session } from '@lictor/protocol/internal';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { sessionCheckIds, sessionsTable } from '../../state/tables/sessions.ts';

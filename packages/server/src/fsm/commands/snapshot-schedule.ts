@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { type ScheduleStatus, scheduleStatus } from '@lictor/protocol/internal';
+import { type ScheduleStatus, scheduleStatus, schema } from '@lictor/protocol/internal';
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { CommandFailure, type CommandHandlers } from '../types.ts';

@@ -1,4 +1,4 @@
-import type { KvEntry, TxnOperation, TxnResult } from '@lictor/protocol';
+import type { KvEntry, TxnOperation, TxnResult } from '@lictor/protocol/internal';
 import { kvTable } from '../../state/tables/kv.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { CommandFailure } from '../types.ts';

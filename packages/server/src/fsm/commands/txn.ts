@@ -1,9 +1,9 @@
-import type { TxnError, TxnOperation, TxnReply, TxnResult } from '@lictor/protocol';
+import type { TxnError, TxnOperation, TxnReply, TxnResult } from '@lictor/protocol/internal';
 import type { StateTxn } from '../../state/types.ts';
+import { txnCheck, txnNode, txnService } from '../catalog/txn.ts';
+import { CommandFailure, type CommandHandlers, Rollback } from '../types.ts';
 import { isKvWrite } from './kv.ts';
 import { txnKv } from './txn-kv.ts';
-import { CommandFailure, type CommandHandlers, Rollback } from '../types.ts';
-import { txnCheck, txnNode, txnService } from '../catalog/txn.ts';
 
 export const TXN_APPLY = 'txn.apply';
 /** Consul's limit for one transaction. */

@@ -1,7 +1,6 @@
-import type { ConfigEntry } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '@lictor/mesh';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
 import { CONFIG_ENTRY_APPLY, CONFIG_ENTRY_DELETE } from '../commands/config-entry.ts';
 import { type EntryLookup, findChainProblem, protocolOf } from './chain.ts';

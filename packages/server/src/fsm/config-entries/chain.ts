@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { destinationsOf, objectsOf, textOf } from '../../state/tables/config-entries.ts';
 import type { NameKey } from './name-rule.ts';
 

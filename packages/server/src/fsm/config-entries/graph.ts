@@ -1,6 +1,6 @@
 import { isObject } from '@lictor/base';
 import { joinProblems } from '@lictor/mesh/internal';
-import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
+import { type ConfigEntry, WILDCARD } from '@lictor/protocol/internal';
 import { CHAIN_KINDS, configEntriesTable, configEntryKey, configEntryKindPrefix, objectsOf } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';

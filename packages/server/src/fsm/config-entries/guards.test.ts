@@ -1,4 +1,4 @@
-import { parseConfigEntry } from '@lictor/mesh';
+import { parseConfigEntry } from '@lictor/mesh/internal';
 import { expect, it } from 'vitest';
 import { isConfigEntry } from './guards.ts';
 

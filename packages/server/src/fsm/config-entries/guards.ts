@@ -1,6 +1,5 @@
 import { isReadableConfigEntry } from '@lictor/mesh/internal';
-import { type ConfigEntry, schema } from '@lictor/protocol';
-import { configEntry } from '@lictor/protocol/internal';
+import { type ConfigEntry, configEntry, schema } from '@lictor/protocol/internal';
 
 const hasCommonFields = schema.guard(configEntry);
 

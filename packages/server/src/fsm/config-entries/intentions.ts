@@ -1,4 +1,3 @@
-import type { ServiceIntentions } from '@lictor/mesh';
 import {
   checkLegacyEditAllowed,
   createIntentionsEntry,
@@ -9,15 +8,16 @@ import {
   exactSource,
   type IntentionWriteMode,
   legacySource,
+  type ServiceIntentions,
   updateSourceById,
   upsertSource,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type IntentionRequest, LictorError } from '@lictor/protocol';
+import { type ConfigEntry, type IntentionRequest, LictorError } from '@lictor/protocol/internal';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import { hasFeature } from '../features.ts';
-import { type NameKey, type NameRule, nameKeyOf } from './name-rule.ts';
+import { type NameKey, nameKeyOf, type NameRule } from './name-rule.ts';
 import { readConfigEntry } from './write.ts';
 
 /**

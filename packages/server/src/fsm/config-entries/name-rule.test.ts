@@ -1,7 +1,6 @@
-import { decode } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import { parseConfigEntry } from '@lictor/mesh/internal';
+import { decode, intentionRequest } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '@lictor/mesh';
 import { configEntryReads, configEntryWrites } from '../../rpc/endpoints/config-entry.ts';
 import { createIntentionReads, intentionWrites } from '../../rpc/endpoints/intention.ts';
 import { StateStore } from '../../state/store.ts';

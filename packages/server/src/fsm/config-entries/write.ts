@@ -1,5 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/internal';
+import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import { configEntriesTable, configEntryKey, configEntryName } from '../../state/tables/config-entries.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { sameContent } from '../catalog/same-content.ts';

@@ -1,5 +1,4 @@
-import { type PreparedQueryDefinition, schema } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { type PreparedQueryDefinition, preparedQueryDefinition, schema } from '@lictor/protocol/internal';
 import { withoutIndexes } from '../without-indexes.ts';
 
 /**

@@ -1,5 +1,4 @@
-import { decode, type PreparedQueryDefinition } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { decode, type PreparedQueryDefinition, preparedQueryDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileTemplate } from './template.ts';

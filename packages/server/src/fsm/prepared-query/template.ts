@@ -1,10 +1,9 @@
 import { messageOf } from '@lictor/base';
 import { compileRegex, type Regex, regexSize } from '@lictor/mesh/internal';
-import type { PreparedQuery, PreparedQueryDefinition, PreparedQueryService } from '@lictor/protocol';
-import { NAME_PREFIX_MATCH } from '@lictor/protocol/internal';
+import { NAME_PREFIX_MATCH, type PreparedQuery, type PreparedQueryDefinition, type PreparedQueryService } from '@lictor/protocol/internal';
 import { checkNames, evaluateText, type Scope } from './evaluate-text.ts';
-import { type Expression, parseInterpolation } from './parse-text.ts';
 import { MAX_REGEXP_LENGTH, MAX_REGEXP_SIZE, MAX_TEXT_LENGTH } from './guards.ts';
+import { type Expression, parseInterpolation } from './parse-text.ts';
 
 type Templated = Pick<PreparedQueryDefinition, 'Name' | 'Template' | 'Service'>;
 

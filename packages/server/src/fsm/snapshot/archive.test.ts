@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { FakeClock } from '@lictor/base/testing';
 import { extract, pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
-import { FakeClock } from '@lictor/protocol/testing';
-import { checkSnapshot, consumeArchive, createMeta, readArchive, verifyArchive, writeArchive } from './archive.ts';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
-import { encodeSnapshot } from './index.ts';
 import { StateStore } from '../../state/store.ts';
+import { checkSnapshot, consumeArchive, createMeta, readArchive, verifyArchive, writeArchive } from './archive.ts';
+import { encodeSnapshot } from './index.ts';
 
 const MIB = 1024 ** 2;
 const clock = new FakeClock();

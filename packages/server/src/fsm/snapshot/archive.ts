@@ -1,13 +1,12 @@
-import { mapInSteps, messageOf, type Parts, partsOf, type Steps } from '@lictor/base';
-import { SliceQueue } from '@lictor/base/system';
-import { type Clock, LictorError } from '@lictor/protocol';
-import { assert, type RaftConfiguration } from '@lictor/protocol/internal';
-import { SnapshotDecoder } from './decode.ts';
 import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { type Clock, mapInSteps, messageOf, type Parts, partsOf, type Steps } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
+import { assert, LictorError, type RaftConfiguration } from '@lictor/protocol/internal';
 import { extract, pack } from 'tar-stream';
 import { ALL_TABLES } from '../../state/tables/index.ts';
+import { SnapshotDecoder } from './decode.ts';
 
 /** The metadata of an archive, with the names that `consul snapshot inspect` reads. */
 export interface SnapshotMeta {

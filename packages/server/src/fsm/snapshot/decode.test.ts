@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
+import { systemClock } from '@lictor/base/system';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { systemClock } from '@lictor/protocol/system';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { readArchive } from './archive.ts';

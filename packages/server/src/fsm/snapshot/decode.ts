@@ -1,11 +1,11 @@
-import { runToEnd, type Steps } from '@lictor/base';
-import { LictorError, type RaftIndex, schema } from '@lictor/protocol';
 import { crc32 } from 'node:zlib';
+import { runToEnd, type Steps } from '@lictor/base';
+import { LictorError, type RaftIndex, schema } from '@lictor/protocol/internal';
+import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { TableLoader } from '../../state/table-loader.ts';
 import type { TableState } from '../../state/table-state.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import type { Table } from '../../state/types.ts';
-import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { isConfigEntry } from '../config-entries/guards.ts';
 import {
   type BucketsRecord,

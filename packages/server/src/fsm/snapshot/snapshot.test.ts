@@ -1,18 +1,17 @@
-import { raftIndex } from '@lictor/protocol/internal';
-import { runToEnd } from '@lictor/base';
-import fc from 'fast-check';
 import { readdirSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
+import { runToEnd } from '@lictor/base';
+import { type KvOperation, raftIndex } from '@lictor/protocol/internal';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { encodeMsgpack } from '../../msgpack/codec.ts';
+import { MAX_ENTRY_VALUES } from '../../msgpack/measure.ts';
 import { StateStore } from '../../state/store.ts';
-import { decodeSnapshotNow } from '../../testing/store.ts';
-import { COMMAND_HANDLERS } from '../commands/index.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import { createTestStore, type TestStore } from '../../testing/index.ts';
-import type { KvOperation } from '@lictor/protocol';
-import { encodeMsgpack } from '../../msgpack/codec.ts';
-import { MAX_ENTRY_VALUES } from '../../msgpack/measure.ts';
+import { decodeSnapshotNow } from '../../testing/store.ts';
+import { COMMAND_HANDLERS } from '../commands/index.ts';
 import { endRecord, MAX_RECORD_BYTES, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
 import { encodeSnapshot, SnapshotDecoder } from './index.ts';
 

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
-import { parseHostPort } from '@lictor/base';
-import type { Peering } from '@lictor/protocol';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { parseHostPort, seededRandom } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import type { Peering } from '@lictor/protocol/internal';
 import type { ServerConfig } from '../../config.ts';
 import { registration } from '../../testing/endpoints.ts';
 import { untilPeeringCertificate } from '../../testing/peering-certificate.ts';

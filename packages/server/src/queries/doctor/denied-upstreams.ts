@@ -1,8 +1,6 @@
 import type { Steps } from '@lictor/base';
-import type { Verdict } from '@lictor/mesh';
-import { ruleIdOf } from '@lictor/mesh/internal';
-import type { Intention } from '@lictor/protocol';
-import { type DeniedUpstream, type Excerpt, foldName } from '@lictor/protocol/internal';
+import { ruleIdOf, type Verdict } from '@lictor/mesh/internal';
+import { type DeniedUpstream, type Excerpt, foldName, type Intention } from '@lictor/protocol/internal';
 import type { StateReader } from '../../state/types.ts';
 import { type IntentionRules, visitDeclaredCalls } from '../declared-upstreams.ts';
 import { ExcerptBuilder } from './excerpt.ts';

@@ -1,6 +1,5 @@
 import { isObject, mapInSteps, type Steps } from '@lictor/base';
-import { type ConfigEntry, WILDCARD } from '@lictor/protocol';
-import { type Excerpt, foldName, type UnusedEntry } from '@lictor/protocol/internal';
+import { type ConfigEntry, type Excerpt, foldName, type UnusedEntry, WILDCARD } from '@lictor/protocol/internal';
 import {
   chainLinksOf,
   configEntriesTable,

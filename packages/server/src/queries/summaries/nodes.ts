@@ -1,6 +1,5 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import { type Node, schema } from '@lictor/protocol';
-import { healthCheck, type JsonText, type NodeInfo, nodeService } from '@lictor/protocol/internal';
+import { healthCheck, type JsonText, type Node, type NodeInfo, nodeService, schema } from '@lictor/protocol/internal';
 import { checksTable } from '../../state/tables/checks.ts';
 import { keyPrefix } from '../../state/tables/keys.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';

@@ -1,6 +1,5 @@
 import type { Steps } from '@lictor/base';
-import type { HealthCheck } from '@lictor/protocol';
-import type { CatalogOverview, HealthCounts } from '@lictor/protocol/internal';
+import type { CatalogOverview, HealthCheck, HealthCounts } from '@lictor/protocol/internal';
 import { checkGroupKey, checksTable } from '../../state/tables/checks.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';

@@ -1,5 +1,5 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { Decision } from '@lictor/mesh';
+import type { Decision } from '@lictor/mesh/internal';
 import { type DeclaredUpstream, foldName, type GraphedService } from '@lictor/protocol/internal';
 import { meshServiceOf, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';

@@ -1,6 +1,5 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { CheckServiceNode, RpcRequest } from '@lictor/protocol';
-import { foldName, type JsonText, type ListedService } from '@lictor/protocol/internal';
+import { type CheckServiceNode, foldName, type JsonText, type ListedService, type RpcRequest } from '@lictor/protocol/internal';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';

@@ -1,6 +1,12 @@
 import type { Steps } from '@lictor/base';
-import type { CheckServiceNode, HealthCheck } from '@lictor/protocol';
-import { createSidecarLookup, foldName, type ListedService, type ServiceSummary } from '@lictor/protocol/internal';
+import {
+  type CheckServiceNode,
+  createSidecarLookup,
+  foldName,
+  type HealthCheck,
+  type ListedService,
+  type ServiceSummary,
+} from '@lictor/protocol/internal';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { ServiceRow } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';

@@ -1,6 +1,5 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
-import type { ConfigEntryHash, ConfigEntryId } from '@lictor/protocol/internal';
+import type { ConfigEntry, ConfigEntryHash, ConfigEntryId, ConfigEntryKind } from '@lictor/protocol/internal';
 import type { EntryChange } from '../../queries/config-changes.ts';
 import { configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
 import type { StateReader } from '../../state/types.ts';

@@ -1,4 +1,4 @@
-import { type ConfigEntry, Secret } from '@lictor/protocol';
+import { type ConfigEntry, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { aclCaller } from '../../testing/acl.ts';

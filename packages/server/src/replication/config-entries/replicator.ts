@@ -1,6 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type CallOptions, LictorError, type Secret } from '@lictor/protocol';
-import type { ConfigEntryId } from '@lictor/protocol/internal';
+import { type CallOptions, type ConfigEntryId, LictorError, type Secret, UnknownMethodError } from '@lictor/protocol/internal';
 import {
   applyReplicatedEntries,
   CONFIG_ENTRY_REPLICATE,
@@ -95,7 +94,7 @@ class ConfigReplicator implements Replication {
 }
 
 function explainOldPrimary(thrown: unknown): never {
-  if (!LictorError.from(thrown).message.startsWith('unknown RPC method')) throw thrown;
+  if (!(thrown instanceof UnknownMethodError)) throw thrown;
   throw new LictorError('rejected', 'the servers of the primary datacenter run a version that cannot replicate config entries');
 }
 

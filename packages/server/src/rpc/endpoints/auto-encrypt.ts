@@ -1,10 +1,9 @@
-import { parseCsr } from '@lictor/pki';
-import { maybeParseSpiffeId } from '@lictor/pki/internal';
-import { type IssuedCert, LictorError, type SignedAgentCert } from '@lictor/protocol';
+import { maybeParseSpiffeId, parseCsr } from '@lictor/pki/internal';
+import { type IssuedCert, LictorError, type SignedAgentCert } from '@lictor/protocol/internal';
 import { fromPkiError } from '../../connect-ca/errors.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { liveAuthorizerOf, type CaOperations, readPublicRoots, requireEnabled } from './connect-ca.ts';
+import { type CaOperations, liveAuthorizerOf, readPublicRoots, requireEnabled } from './connect-ca.ts';
 
 /** The server's settings for agents that request their first certificate. */
 export interface AutoEncryptServices {

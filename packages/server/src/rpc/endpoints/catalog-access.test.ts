@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { type RegisterRequest } from '@lictor/protocol';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import type { RegisterRequest } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';

@@ -1,10 +1,10 @@
-import type { Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh/internal';
 import type { AddressOwner } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
-import { catalogWrites } from './catalog.ts';
 import { virtualIpsTable } from '../../state/tables/virtual-ips.ts';
+import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
+import { catalogWrites } from './catalog.ts';
 import { configEntryWrites } from './config-entry.ts';
 
 let server: EndpointHarness;

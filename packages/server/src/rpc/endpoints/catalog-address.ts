@@ -1,14 +1,13 @@
-import { LictorError } from '@lictor/protocol';
 import { isIPv4 } from 'node:net';
-import type { ManualIpsReply } from '@lictor/protocol/internal';
+import { LictorError, type ManualIpsReply } from '@lictor/protocol/internal';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import { type AssignManualIpsBody, VIRTUAL_IP_ASSIGN_MANUAL } from '../../fsm/commands/virtual-ip.ts';
+import { mayReadInstance, visible } from '../../queries/acl.ts';
+import { findDirectInstances, findStrictServices } from '../../queries/allowed-upstreams.ts';
 import { foldAddress } from '../../state/tables/keys.ts';
 import { nodesTable } from '../../state/tables/nodes.ts';
 import { servicesTable } from '../../state/tables/services.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { mayReadInstance, visible } from '../../queries/acl.ts';
-import { findDirectInstances, findStrictServices } from '../../queries/allowed-upstreams.ts';
 
 const MAX_MANUAL_IPS = 8;
 

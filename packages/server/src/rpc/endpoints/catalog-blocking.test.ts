@@ -1,5 +1,4 @@
-import { decode, type RpcReply, type RpcRequest } from '@lictor/protocol';
-import { intentionRequest, type ReadMethod } from '@lictor/protocol/internal';
+import { decode, intentionRequest, type ReadMethod, type RpcReply, type RpcRequest } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { registration } from '../../testing/endpoints.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

@@ -1,28 +1,28 @@
 import { sameValue } from '@lictor/base';
-import type { Authorizer } from '@lictor/mesh';
-import { requireAccess } from '@lictor/mesh/internal';
+import { type Authorizer, requireAccess } from '@lictor/mesh/internal';
 import {
   type HealthCheck,
   LictorError,
   type Node,
+  node as nodeSchema,
   type NodeService,
+  nodeService,
   type RegisterCheck,
   type RegisterRequest,
   type RegisterService,
   schema,
   type ServiceKind,
-} from '@lictor/protocol';
-import { node as nodeSchema, nodeService } from '@lictor/protocol/internal';
-import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
+} from '@lictor/protocol/internal';
+import { isName } from '../../fsm/catalog/guards.ts';
 import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';
-import { isName } from '../../fsm/catalog/guards.ts';
+import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
+import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
+import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { WriteContext, WriteEndpoint } from '../types.ts';
 import { assertNode, assertService } from './shared/validate.ts';
-import { checkKey, checksTable } from '../../state/tables/checks.ts';
-import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
 
 const optionalNodeFields = schema.optionalFields(nodeSchema);
 const optionalServiceFields = schema.optionalFields(nodeService);

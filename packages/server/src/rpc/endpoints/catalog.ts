@@ -1,24 +1,23 @@
 import { requireAccess, unobserved } from '@lictor/mesh/internal';
-import { LictorError, type Node, type NodeService } from '@lictor/protocol';
-import type { ServiceInstance } from '@lictor/protocol/internal';
-import { CATALOG_DEREGISTER, type DeregisterBody } from '../../fsm/commands/catalog.ts';
+import { LictorError, type Node, type NodeService, type ServiceInstance } from '@lictor/protocol/internal';
 import { findNodeById } from '../../fsm/catalog/nodes.ts';
+import { CATALOG_DEREGISTER, type DeregisterBody } from '../../fsm/commands/catalog.ts';
+import { isUuid } from '../../fsm/prepared-query/guards.ts';
+import { isHidden, mayReadInstance, visible } from '../../queries/acl.ts';
+import { sortByDistance } from '../../queries/distance.ts';
+import { findGatewayServices } from '../../queries/gateway-links.ts';
+import { findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
+import { withPeer } from '../../queries/peer-view.ts';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
 import { keyPrefix } from '../../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { type ServiceRow, serviceKey, servicesTable } from '../../state/tables/services.ts';
+import { serviceKey, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { isHidden, mayReadInstance, visible } from '../../queries/acl.ts';
-import { nodeFilter, nodeServiceFilter, serviceInstanceFilter } from './shared/filter.ts';
-import { findGatewayServices } from '../../queries/gateway-links.ts';
-import { findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
-import { measure } from './shared/wrappers.ts';
-import { createCentralConfigMerge } from './shared/central-config.ts';
-import { sortByDistance } from '../../queries/distance.ts';
 import { register } from './catalog-register.ts';
-import { isUuid } from '../../fsm/prepared-query/guards.ts';
-import { withPeer } from '../../queries/peer-view.ts';
+import { createCentralConfigMerge } from './shared/central-config.ts';
+import { nodeFilter, nodeServiceFilter, serviceInstanceFilter } from './shared/filter.ts';
+import { measure } from './shared/wrappers.ts';
 
 const listNodes: ReadEndpoint<'Catalog.ListNodes'> = (reader, request, context) => {
   const matches = nodeFilter(request.filter);

@@ -1,4 +1,4 @@
-import { type ConfigEntry, type ConfigEntryChange, LictorError } from '@lictor/protocol';
+import { type ConfigEntry, type ConfigEntryChange, LictorError } from '@lictor/protocol/internal';
 import { applyBatch, CONFIG_ENTRY_BATCH } from '../../fsm/commands/config-entry-batch.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { hasFeature } from '../../fsm/features.ts';

@@ -1,15 +1,21 @@
-import type { Authorizer } from '@lictor/mesh';
-import { checkConfigEntryKind, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
-import { type ConfigEntry, LictorError, type RpcRequest, type RpcValue, type ServerRpc } from '@lictor/protocol';
-import type { ConfigEntryId, WriteReply } from '@lictor/protocol/internal';
+import { type Authorizer, checkConfigEntryKind, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
+import {
+  type ConfigEntry,
+  type ConfigEntryId,
+  LictorError,
+  type RpcRequest,
+  type RpcValue,
+  type ServerRpc,
+  type WriteReply,
+} from '@lictor/protocol/internal';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { readBatch, requireReachedIndex } from '../../replication/batches.ts';
 import { isReplicatedKind, replicatedEntries } from '../../replication/config-entries/entries.ts';
 import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
 import { NO_PROGRESS } from '../../replication/loop.ts';
 import type { AsyncReadEndpoints, ReadEndpoints, WriteContext, WriteEndpoint } from '../types.ts';
-import { authorizeEntryWrite, parseAuthorizedEntry } from './config-entry.ts';
 import { parseBatch } from './config-entry-batch.ts';
+import { authorizeEntryWrite, parseAuthorizedEntry } from './config-entry.ts';
 
 type ConfigWrite = 'ConfigEntry.Apply' | 'ConfigEntry.Delete' | 'ConfigEntry.ApplyBatch';
 type ConfigWrites = { readonly [M in ConfigWrite]: WriteEndpoint<M> };

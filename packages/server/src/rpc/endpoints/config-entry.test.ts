@@ -1,5 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { LictorError } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';

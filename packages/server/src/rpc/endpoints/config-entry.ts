@@ -1,32 +1,33 @@
-import { type Authorizer, parseConfigEntry } from '@lictor/mesh';
 import {
   type AclRequirement,
+  type Authorizer,
   checkConfigEntryKind,
   configEntryAcl,
   isAuthorised,
+  parseConfigEntry,
   permissionDenied,
   requireAccess,
   unobserved,
   validateExtensions,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type ConfigEntryKind, LictorError, WILDCARD } from '@lictor/protocol';
+import { type ConfigEntry, type ConfigEntryKind, LictorError, WILDCARD } from '@lictor/protocol/internal';
+import { isName } from '../../fsm/catalog/guards.ts';
 import {
   CONFIG_ENTRY_APPLY,
   CONFIG_ENTRY_DELETE,
   type ConfigEntryApplyBody,
   type ConfigEntryDeleteBody,
 } from '../../fsm/commands/config-entry.ts';
-import { isName } from '../../fsm/catalog/guards.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
+import { visible } from '../../queries/acl.ts';
+import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
+import { requireFeaturesOf } from '../../queries/entry-features.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { visible } from '../../queries/acl.ts';
-import { requireFeaturesOf } from '../../queries/entry-features.ts';
+import { resolveConfigOf } from './shared/central-config.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
-import { resolveConfigOf } from './shared/central-config.ts';
-import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
 
 /** An Enterprise kind. Consul's community edition answers reads of it with an empty result. */
 const SAMENESS_GROUP = 'sameness-group';

@@ -1,9 +1,8 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { METHODS } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createCaHarness, type CaHarness, caRequest } from '../../connect-ca/testing/harness.ts';
 import type { ConnectCa } from '../../connect-ca/manager.ts';
+import { type CaHarness, caRequest, createCaHarness } from '../../connect-ca/testing/harness.ts';
 import { caProviderTable } from '../../state/tables/connect-ca.ts';
 import { enforceAclRule } from '../method.ts';
 import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';

@@ -1,6 +1,13 @@
-import type { Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh/internal';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type CaConfiguration, type CaConfigurationRequest, type CaRoot, type CaRoots, LictorError, type RpcValue } from '@lictor/protocol';
+import {
+  type CaConfiguration,
+  type CaConfigurationRequest,
+  type CaRoot,
+  type CaRoots,
+  LictorError,
+  type RpcValue,
+} from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../../connect-ca/roots.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';

@@ -1,5 +1,5 @@
-import { silentLogger } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { silentLogger } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CoordinateBatch } from '../../leader/coordinate-batch.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';

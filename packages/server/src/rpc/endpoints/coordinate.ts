@@ -1,9 +1,9 @@
-import { type Coordinate, LictorError, type NodeCoordinate } from '@lictor/protocol';
+import { type Coordinate, LictorError, type NodeCoordinate } from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
+import { visible } from '../../queries/acl.ts';
 import { coordinatesTable } from '../../state/tables/coordinates.ts';
 import { keyPrefix } from '../../state/tables/keys.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { visible } from '../../queries/acl.ts';
 
 /** The dimensions of Serf's Vivaldi coordinates. */
 const DIMENSIONS = 8;

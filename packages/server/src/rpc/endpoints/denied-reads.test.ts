@@ -1,6 +1,11 @@
 import { messageOf } from '@lictor/base';
-import { NO_TOKEN, type RpcRequest, type Secret } from '@lictor/protocol';
-import type { IdempotentMethod, ReadMethod as ReadLikeMethod } from '@lictor/protocol/internal';
+import {
+  type IdempotentMethod,
+  NO_TOKEN,
+  type ReadMethod as ReadLikeMethod,
+  type RpcRequest,
+  type Secret,
+} from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from '../../testing/canary-state.ts';
 import { createGuardedServer, type GuardedIds, type GuardedServer, MANAGER, UNKNOWN_TOKEN } from '../../testing/guarded-server.ts';

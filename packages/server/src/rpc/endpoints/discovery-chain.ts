@@ -1,4 +1,4 @@
-import { compileChain } from '@lictor/mesh';
+import { compileChain } from '@lictor/mesh/internal';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { virtualIpKey, virtualIpsTable } from '../../state/tables/virtual-ips.ts';

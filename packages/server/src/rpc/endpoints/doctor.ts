@@ -1,5 +1,4 @@
-import type { Verdict } from '@lictor/mesh';
-import { type AclResource, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
+import { type AclResource, requireAccess, requireAccessBelow, type Verdict } from '@lictor/mesh/internal';
 import type { ScheduleStatus } from '@lictor/protocol/internal';
 import { readScheduleStatus } from '../../fsm/commands/snapshot-schedule.ts';
 import { findDeniedUpstreams } from '../../queries/doctor/denied-upstreams.ts';

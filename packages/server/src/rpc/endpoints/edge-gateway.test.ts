@@ -1,4 +1,4 @@
-import { createCsr, generatePrivateKey } from '@lictor/pki';
+import { createCsr, generatePrivateKey } from '@lictor/pki/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createGuardedServer, type GuardedServer, MANAGER } from '../../testing/guarded-server.ts';
 

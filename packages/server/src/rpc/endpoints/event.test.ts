@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import type { FiredEvent } from '@lictor/protocol';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import type { FiredEvent } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 

@@ -1,4 +1,4 @@
-import { type FiredEvent, LictorError } from '@lictor/protocol';
+import { type FiredEvent, LictorError } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
 
 /** Sends a user event to all agents of this datacenter. @throws Error when it is too large */

@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import type { GatewayService } from '@lictor/protocol';
-import type { ServiceQuery } from '@lictor/protocol/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { GatewayService, ServiceQuery } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';

@@ -1,4 +1,4 @@
-import type { Authorizer } from '@lictor/mesh';
+import type { Authorizer } from '@lictor/mesh/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { COORDINATE_BATCH_UPDATE } from '../../fsm/commands/coordinate.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';

@@ -1,15 +1,15 @@
-import { type CheckServiceNode, type HealthCheck, LictorError, type Node } from '@lictor/protocol';
+import { type CheckServiceNode, type HealthCheck, LictorError, type Node } from '@lictor/protocol/internal';
+import { isHidden, mayReadCheck, visible } from '../../queries/acl.ts';
+import { sortByDistance } from '../../queries/distance.ts';
+import { createCheckLookup, findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
+import { withPeer } from '../../queries/peer-view.ts';
 import { checksTable } from '../../state/tables/checks.ts';
 import { foldName, keyPrefix } from '../../state/tables/keys.ts';
 import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
-import { isHidden, mayReadCheck, visible } from '../../queries/acl.ts';
-import { checkFilter, checkServiceNodeFilter } from './shared/filter.ts';
-import { createCheckLookup, findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
-import { sortByDistance } from '../../queries/distance.ts';
-import { withPeer } from '../../queries/peer-view.ts';
+import { checkFilter, checkServiceNodeFilter } from './shared/filter.ts';
 
 const nodeChecks: ReadEndpoint<'Health.NodeChecks'> = (reader, request, context) => {
   if (request.node === '') throw new LictorError('rejected', 'Must provide node');

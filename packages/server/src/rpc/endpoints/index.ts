@@ -1,9 +1,10 @@
+import type { Clock } from '@lictor/base';
 import type { IngressPlace } from '@lictor/mesh/internal';
-import type { Clock, ServerRpc } from '@lictor/protocol';
-import type { SnapshotFiles } from '@lictor/raft';
+import type { ServerRpc } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import type { ServerAclConfig } from '../../acl/config.ts';
-import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { AclLeader } from '../../acl/leader.ts';
+import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
 import { SlicedReads } from '../sliced-reads.ts';
 import type { EndpointTable } from '../types.ts';
@@ -19,13 +20,13 @@ import { aclRoleReads, createAclRoleWrites } from './acl/role.ts';
 import { createAclTokenReads, createAclTokenWrites } from './acl/token.ts';
 import { type AutoConfigServices, createAutoConfigReads, createAutoConfigWrites } from './auto-config/index.ts';
 import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
-import { catalogReads, catalogWrites } from './catalog.ts';
 import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
-import { configEntryReads, configEntryWrites } from './config-entry.ts';
+import { catalogReads, catalogWrites } from './catalog.ts';
 import { createConfigEntryBatchWrites } from './config-entry-batch.ts';
 import { configReplicationReads, createConfigReplicationAsyncReads, withWritesInPrimary } from './config-entry-replication.ts';
+import { configEntryReads, configEntryWrites } from './config-entry.ts';
 import { type CaOperations, createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
-import { type CoordinateSink, coordinateReads, createCoordinateWrites } from './coordinate.ts';
+import { coordinateReads, type CoordinateSink, createCoordinateWrites } from './coordinate.ts';
 import { createDatacentersAsyncReads } from './datacenters.ts';
 import { createDiscoveryChainReads } from './discovery-chain.ts';
 import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
@@ -36,7 +37,6 @@ import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
 import { createInternalReads } from './internal.ts';
 import { createKvReads, kvWrites } from './kv.ts';
-import { operatorReads } from './operator.ts';
 import {
   type AutopilotOperations,
   createOperatorAutopilotAsyncReads,
@@ -45,10 +45,11 @@ import {
 } from './operator-autopilot.ts';
 import { createOperatorKeyringAsyncReads, type GossipKeyrings } from './operator-keyring.ts';
 import { createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator-raft.ts';
+import { operatorReads } from './operator.ts';
 import { peeringMeshReads } from './peering-mesh.ts';
 import { createPeeringAsyncReads, createPeeringReads, createPeeringWrites, type PeeringOperations } from './peering.ts';
-import { preparedQueryReads, preparedQueryWrites } from './prepared-query.ts';
 import { createPreparedQueryAsyncReads, type PreparedQueryServices } from './prepared-query-execute.ts';
+import { preparedQueryReads, preparedQueryWrites } from './prepared-query.ts';
 import { createSessionWrites, sessionReads, type SessionTimers } from './session.ts';
 import { createSnapshotAsyncReads, createSnapshotWrites, type SnapshotServices } from './snapshot.ts';
 import { createStatusAsyncReads } from './status.ts';

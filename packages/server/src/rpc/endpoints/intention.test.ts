@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { decode, type IntentionRequest, LictorError } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { decode, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { StateStore } from '../../state/store.ts';

@@ -1,31 +1,33 @@
-import { evaluateIntention, intentionsOfEntry, type Verdict } from '@lictor/mesh';
+import { randomUuid } from '@lictor/base';
 import {
   createDefaultRule,
+  evaluateIntention,
+  intentionsOfEntry,
   isAuthorised,
   matchIntentions,
   parseIntentionName,
   permissionDeniedById,
   requireAccess,
   sortIntentions,
+  type Verdict,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type Intention, LictorError, randomUuid, WILDCARD } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
-import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
+import { type ConfigEntry, type Intention, isSameName, LictorError, WILDCARD } from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
+import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { editIntentions, findIntentionsEntryById, type IntentionChange, type IntentionEdit } from '../../fsm/config-entries/intentions.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { readConfigEntries } from '../../fsm/config-entries/write.ts';
+import { visible } from '../../queries/acl.ts';
 import { findAllowedUpstreams, findImportedUpstreams } from '../../queries/allowed-upstreams.ts';
 import { auditScopeOf, requireAuditFeature } from '../../queries/audit-mode.ts';
+import { contextOfPeer } from '../../queries/peer-view.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { visible } from '../../queries/acl.ts';
-import { contextOfPeer } from '../../queries/peer-view.ts';
 import { intentionFilter } from './shared/filter.ts';
-import { measure } from './shared/wrappers.ts';
 import { assertLookupId } from './shared/validate.ts';
+import { measure } from './shared/wrappers.ts';
 
 /** The timestamp for validation only. Stored intentions get the time of the proposal. */
 const VALIDATION_TIME_MS = 0;

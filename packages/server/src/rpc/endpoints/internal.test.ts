@@ -1,5 +1,4 @@
-import type { CallOptions, RpcMethod, RpcRequest } from '@lictor/protocol';
-import type { JsonText, TopologyKind, TopologyNeighbour } from '@lictor/protocol/internal';
+import type { CallOptions, JsonText, RpcMethod, RpcRequest, TopologyKind, TopologyNeighbour } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CANARY } from '../../testing/canary-state.ts';
 import { registration } from '../../testing/endpoints.ts';

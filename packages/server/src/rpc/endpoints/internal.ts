@@ -1,8 +1,14 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import { evaluateIntention, type Verdict } from '@lictor/mesh';
-import { type IngressPlace, matchIntentions, requireAccess, ruleIdOf, unobserved } from '@lictor/mesh/internal';
-import { type Intention, LictorError, type RpcRequest, WILDCARD } from '@lictor/protocol';
-import type { TopologyNeighbour } from '@lictor/protocol/internal';
+import {
+  evaluateIntention,
+  type IngressPlace,
+  matchIntentions,
+  requireAccess,
+  ruleIdOf,
+  unobserved,
+  type Verdict,
+} from '@lictor/mesh/internal';
+import { type Intention, LictorError, type RpcRequest, type TopologyNeighbour, WILDCARD } from '@lictor/protocol/internal';
 import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';

@@ -1,4 +1,4 @@
-import type { KvEntry, KvOperation, KvWrite } from '@lictor/protocol';
+import type { KvEntry, KvOperation, KvWrite } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { kvTable } from '../../state/tables/kv.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

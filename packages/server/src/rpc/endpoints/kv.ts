@@ -1,11 +1,11 @@
 import { requireAccess } from '@lictor/mesh/internal';
-import type { KvEntry } from '@lictor/protocol';
+import type { KvEntry } from '@lictor/protocol/internal';
 import { KV_APPLY } from '../../fsm/commands/kv.ts';
+import { keyFilter } from '../../queries/acl.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoints, WriteEndpoints } from '../types.ts';
 import { applyFailure } from './shared/wrappers.ts';
-import { keyFilter } from '../../queries/acl.ts';
 
 /** @param hasListPolicy whether listing needs `list` on the prefix (`acl.enable_key_list_policy`) */
 export function createKvReads(hasListPolicy: boolean) {

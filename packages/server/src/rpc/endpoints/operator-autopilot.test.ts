@@ -1,5 +1,4 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';

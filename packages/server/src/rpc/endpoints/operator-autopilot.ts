@@ -1,4 +1,4 @@
-import { type AutopilotState, LictorError } from '@lictor/protocol';
+import { type AutopilotState, LictorError } from '@lictor/protocol/internal';
 import { AUTOPILOT_SET_CONFIG, type SetAutopilotBody } from '../../fsm/commands/autopilot.ts';
 import { AUTOPILOT_KEY, autopilotTable } from '../../state/tables/autopilot.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';

@@ -1,4 +1,4 @@
-import { type KeyringOperation, type KeyringReport, LictorError, Secret } from '@lictor/protocol';
+import { type KeyringOperation, type KeyringReport, LictorError, Secret } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
 
 /** The answers of a pool's members to a keyring operation. */

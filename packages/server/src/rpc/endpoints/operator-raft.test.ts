@@ -1,12 +1,11 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { type AutopilotState, silentLogger, silentMetrics } from '@lictor/protocol';
-import { METHODS, type RaftConfiguration } from '@lictor/protocol/internal';
-import { FakeClock, seededRandom } from '@lictor/protocol/testing';
+import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { FakeClock } from '@lictor/base/testing';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { type AutopilotState, METHODS, type RaftConfiguration } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Autopilot } from '../../autopilot/autopilot.ts';
-import { assessmentAfter, observe } from '../../autopilot/testing/observation.ts';
 import { toState } from '../../autopilot/state.ts';
+import { assessmentAfter, observe } from '../../autopilot/testing/observation.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import { createScriptedConsensus } from '../../testing/consensus.ts';
 import { enforceAclRule } from '../method.ts';

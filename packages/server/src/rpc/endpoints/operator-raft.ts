@@ -1,5 +1,4 @@
-import { LictorError } from '@lictor/protocol';
-import type { RaftConfiguration } from '@lictor/protocol/internal';
+import { LictorError, type RaftConfiguration } from '@lictor/protocol/internal';
 import type { Consensus } from '../../consensus/types.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import type { AutopilotOperations } from './operator-autopilot.ts';

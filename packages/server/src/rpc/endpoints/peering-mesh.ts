@@ -1,6 +1,11 @@
 import { requireAccess } from '@lictor/mesh/internal';
-import type { ImportedService, PeeringRoutes, PeerTrustBundle } from '@lictor/protocol';
-import { exportedServiceSni, peeringServerName } from '@lictor/protocol/internal';
+import {
+  exportedServiceSni,
+  type ImportedService,
+  type PeeringRoutes,
+  peeringServerName,
+  type PeerTrustBundle,
+} from '@lictor/protocol/internal';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import { findConsumers, findExports, isMeshName } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer } from '../../queries/peer-view.ts';

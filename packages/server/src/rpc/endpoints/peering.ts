@@ -5,7 +5,7 @@ import {
   type PeeringActivity,
   type PeeringEstablishRequest,
   type PeeringTokenRequest,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import type { PeeringBody } from '../../fsm/commands/peering.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';
 import { keyPrefix, rowKey } from '../../state/tables/keys.ts';

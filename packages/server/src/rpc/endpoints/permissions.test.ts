@@ -1,7 +1,6 @@
 import { isTokenNotFound } from '@lictor/mesh/internal';
-import { createCsr, generatePrivateKey, parseSpiffeId } from '@lictor/pki';
-import { LictorError, NO_TOKEN, type RpcMethod, type Secret } from '@lictor/protocol';
-import { METHODS } from '@lictor/protocol/internal';
+import { createCsr, generatePrivateKey, parseSpiffeId } from '@lictor/pki/internal';
+import { LictorError, METHODS, NO_TOKEN, type RpcMethod, type Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CANARY } from '../../testing/canary-state.ts';
 import { registration } from '../../testing/endpoints.ts';

@@ -1,7 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { allowAll } from '@lictor/mesh/internal';
-import { decode, type PreparedQueryExecuteRequest, Secret } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { decode, preparedQueryDefinition, type PreparedQueryExecuteRequest, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { registration } from '../../testing/endpoints.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

@@ -7,10 +7,10 @@ import {
   type PreparedQueryResult,
   type RpcReply,
   Secret,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 import { type DatacenterCalls, type DatacenterDirectory, datacentersByDistance } from '../../forward/datacenters.ts';
-import { hiddenQuery, isVisible, redact, resolveQuery } from '../../queries/prepared-query.ts';
 import { nearestFirst, originOf, selectInstances } from '../../queries/prepared-query-instances.ts';
+import { hiddenQuery, isVisible, redact, resolveQuery } from '../../queries/prepared-query.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { AsyncReadContext, AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
 import { failOver } from './prepared-query-failover.ts';

@@ -1,6 +1,5 @@
-import { decode, LictorError, type PreparedQueryResult } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
-import { FakeClock, MemoryLogger } from '@lictor/protocol/testing';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { decode, LictorError, preparedQueryDefinition, type PreparedQueryResult } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { failOver } from './prepared-query-failover.ts';
 

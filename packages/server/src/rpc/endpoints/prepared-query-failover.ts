@@ -1,12 +1,11 @@
+import type { Clock, Logger } from '@lictor/base';
 import {
-  type Clock,
   LictorError,
-  type Logger,
   type PreparedQuery,
   type PreparedQueryRemoteRequest,
   type PreparedQueryResult,
   type PreparedQueryService,
-} from '@lictor/protocol';
+} from '@lictor/protocol/internal';
 
 /**
  * The time limits for one remote datacenter and for all together. They are short because the client is waiting, and DNS clients give up

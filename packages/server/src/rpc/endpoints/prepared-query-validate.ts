@@ -1,13 +1,13 @@
 import { isObject } from '@lictor/base';
 import { validateNodeMeta } from '@lictor/mesh/internal';
 import {
+  explainDuration,
   LictorError,
   parseDuration,
   type PreparedQueryDefinition,
   type PreparedQueryRemoteRequest,
   type PreparedQueryService,
-} from '@lictor/protocol';
-import { explainDuration } from '@lictor/protocol/internal';
+} from '@lictor/protocol/internal';
 import {
   isPreparedQueryFields,
   MAX_LIST_ITEMS,

@@ -1,19 +1,26 @@
+import { randomUuid } from '@lictor/base';
 import { requireAccess } from '@lictor/mesh/internal';
-import { decode, DecodeError, LictorError, type PreparedQuery, type PreparedQueryDefinition, randomUuid } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import {
+  decode,
+  DecodeError,
+  LictorError,
+  type PreparedQuery,
+  type PreparedQueryDefinition,
+  preparedQueryDefinition,
+} from '@lictor/protocol/internal';
 import {
   PREPARED_QUERY_DELETE,
   PREPARED_QUERY_SET,
   type PreparedQueryFields,
   type SetPreparedQueryBody,
 } from '../../fsm/commands/prepared-query.ts';
+import { visible } from '../../queries/acl.ts';
 import { aclName, hiddenQuery, isVisible, queryNotFound, redact } from '../../queries/prepared-query.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepared-queries.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
-import { visible } from '../../queries/acl.ts';
 import { validateQuery } from './prepared-query-validate.ts';
-import { applyFailure, measure } from './shared/wrappers.ts';
 import { assertLookupId } from './shared/validate.ts';
+import { applyFailure, measure } from './shared/wrappers.ts';
 
 const get: ReadEndpoint<'PreparedQuery.Get'> = (reader, { id }, { authorizer }) => {
   assertLookupId(id, 'rejected', 'failed prepared query lookup: index error: ');

@@ -1,4 +1,4 @@
-import type { Session } from '@lictor/protocol';
+import type { Session } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { registration } from '../../testing/endpoints.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

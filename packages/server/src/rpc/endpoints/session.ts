@@ -1,11 +1,18 @@
+import { randomUuid } from '@lictor/base';
 import { requireAccess } from '@lictor/mesh/internal';
-import { formatDuration, LictorError, parseDuration, randomUuid, type Session, type SessionCreateRequest } from '@lictor/protocol';
-import { explainDuration } from '@lictor/protocol/internal';
+import {
+  explainDuration,
+  formatDuration,
+  LictorError,
+  parseDuration,
+  type Session,
+  type SessionCreateRequest,
+} from '@lictor/protocol/internal';
 import { SESSION_CREATE, SESSION_DESTROY, type SessionFields } from '../../fsm/commands/session.ts';
+import { isHidden, visible } from '../../queries/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { sessionsTable } from '../../state/tables/sessions.ts';
 import type { ReadContext, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
-import { isHidden, visible } from '../../queries/acl.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
 /** The longest TTL that Consul accepts. */

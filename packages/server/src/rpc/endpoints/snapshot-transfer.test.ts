@@ -1,5 +1,5 @@
+import type { ServerRpc } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
-import type { ServerRpc } from '@lictor/protocol';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { abandonEarlierRestore } from '../../consensus/restore.ts';
 import { RESTORE_CHUNK } from '../../fsm/commands/restore.ts';

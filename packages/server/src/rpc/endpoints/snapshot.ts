@@ -1,7 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { type Parts, partsOf } from '@lictor/base';
-import { LictorError } from '@lictor/protocol';
-import { METHODS } from '@lictor/protocol/internal';
+import { LictorError, METHODS } from '@lictor/protocol/internal';
 import { createBackup } from '../../consensus/backup.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import type { ImportedState } from '../../consul-archive/import/importer.ts';

@@ -1,6 +1,5 @@
-import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
+import { DEFAULT_AUTOPILOT, LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LictorError, Secret } from '@lictor/protocol';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 import { createStatusAsyncReads } from './status.ts';
 

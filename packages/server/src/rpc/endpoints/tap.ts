@@ -1,6 +1,5 @@
 import { allowAll, requireAccess, tappedInstanceOf, validateTapQuery } from '@lictor/mesh/internal';
-import type { CallOptions, TapInstance, TapPage } from '@lictor/protocol';
-import type { TapOrder, TapQuery, TapReport } from '@lictor/protocol/internal';
+import type { CallOptions, TapInstance, TapOrder, TapPage, TapQuery, TapReport } from '@lictor/protocol/internal';
 import { findInstances } from '../../queries/instances.ts';
 import type { AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
 

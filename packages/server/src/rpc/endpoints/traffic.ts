@@ -1,6 +1,5 @@
 import { authorizeReport, validateTrafficReport } from '@lictor/mesh/internal';
-import type { ObservedTraffic } from '@lictor/protocol';
-import type { TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
+import type { ObservedTraffic, TrafficQuery, TrafficReport } from '@lictor/protocol/internal';
 import type { AsyncReadEndpoint, AsyncReadEndpoints, ReadContext } from '../types.ts';
 import type { TapOperations } from './tap.ts';
 

@@ -1,5 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { type KvWrite, Secret, type TxnOperation, type TxnReply } from '@lictor/protocol';
+import type { Authorizer } from '@lictor/mesh/internal';
+import { type KvWrite, Secret, type TxnOperation, type TxnReply } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NO_PROXY } from '../../fsm/catalog/rows.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';

@@ -1,16 +1,22 @@
-import { requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
-import { LictorError, type TxnError, type TxnOperation, type TxnReply, type TxnResult } from '@lictor/protocol';
-import type { Authorizer } from '@lictor/mesh';
-import { TXN_CATALOG_VERBS, TXN_KV_VERBS } from '@lictor/protocol/internal';
+import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
+import {
+  LictorError,
+  TXN_CATALOG_VERBS,
+  TXN_KV_VERBS,
+  type TxnError,
+  type TxnOperation,
+  type TxnReply,
+  type TxnResult,
+} from '@lictor/protocol/internal';
 import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
+import { keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
 import { checkKey, checksTable } from '../../state/tables/checks.ts';
+import { kvTable } from '../../state/tables/kv.ts';
 import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../types.ts';
-import { applyFailure, measure } from './shared/wrappers.ts';
 import { assertNode, assertService } from './shared/validate.ts';
-import { keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
-import { kvTable } from '../../state/tables/kv.ts';
+import { applyFailure, measure } from './shared/wrappers.ts';
 
 export const txnReads = {
   'Txn.Read': (reader, { operations }, context) => {

@@ -1,10 +1,10 @@
 import * as grpc from '@grpc/grpc-js';
-import { silentLogger, silentMetrics } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { silentLogger, silentMetrics } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { ServerRpcClient, type ServerRpcClientOptions } from '../client.ts';
 import { RpcListener } from '../listener.ts';
-import type { ServerRpcHandler, ServerRpcDeps } from '../types.ts';
 import { createServerRpcService, type ServerRpcServiceOptions } from '../service.ts';
+import type { ServerRpcDeps, ServerRpcHandler } from '../types.ts';
 
 export const QUIET: ServerRpcDeps = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
 

@@ -1,5 +1,15 @@
-import type { AclAuthMethod, AclBindingRule, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, aclPolicy, aclRole, aclToken } from '@lictor/protocol/internal';
+import {
+  type AclAuthMethod,
+  aclAuthMethod,
+  type AclBindingRule,
+  aclBindingRule,
+  type AclPolicy,
+  aclPolicy,
+  type AclRole,
+  aclRole,
+  type AclToken,
+  aclToken,
+} from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { rowKey } from './keys.ts';
 

@@ -1,5 +1,4 @@
-import type { AutopilotConfiguration } from '@lictor/protocol';
-import { autopilotConfiguration } from '@lictor/protocol/internal';
+import { type AutopilotConfiguration, autopilotConfiguration } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 /** Autopilot's configuration: one row. */

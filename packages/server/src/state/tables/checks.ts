@@ -1,5 +1,4 @@
-import { type HealthCheck, schema } from '@lictor/protocol';
-import { healthCheck, raftIndex } from '@lictor/protocol/internal';
+import { type HealthCheck, healthCheck, raftIndex, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey, foldName } from './keys.ts';
 

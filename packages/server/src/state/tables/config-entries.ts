@@ -1,6 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
-import { configEntry } from '@lictor/protocol/internal';
+import { type ConfigEntry, configEntry } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey, foldName, keyPrefix } from './keys.ts';
 

@@ -1,5 +1,4 @@
-import { type CaConfiguration, type CaRoot, schema } from '@lictor/protocol';
-import { caConfiguration, caRoot, raftIndex } from '@lictor/protocol/internal';
+import { type CaConfiguration, caConfiguration, type CaRoot, caRoot, raftIndex, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 const { integer, object, string } = schema;

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { nodeCoordinate, raftIndex } from '@lictor/protocol/internal';
+import { nodeCoordinate, raftIndex, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey } from './keys.ts';
 

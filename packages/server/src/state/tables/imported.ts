@@ -1,4 +1,4 @@
-import { type Node, type RaftIndex, schema } from '@lictor/protocol';
+import { type Node, type RaftIndex, schema } from '@lictor/protocol/internal';
 import { KEY_SEPARATOR, type Table } from '../types.ts';
 import { type CheckGroup, checkGroupsTable, checksTable } from './checks.ts';
 import { rowKey } from './keys.ts';

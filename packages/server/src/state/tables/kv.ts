@@ -1,5 +1,4 @@
-import type { KvEntry } from '@lictor/protocol';
-import { kvEntry } from '@lictor/protocol/internal';
+import { type KvEntry, kvEntry } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 /** KV entries by key; locked ones also by the session that holds the lock. */

@@ -1,5 +1,4 @@
-import type { Node } from '@lictor/protocol';
-import { node } from '@lictor/protocol/internal';
+import { type Node, node } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { foldAddress, rowKey } from './keys.ts';
 

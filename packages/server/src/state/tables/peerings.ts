@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { PEERING_STATES, raftIndex } from '@lictor/protocol/internal';
+import { PEERING_STATES, raftIndex, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { ofPeer } from './imported.ts';
 import { foldName, rowKey } from './keys.ts';

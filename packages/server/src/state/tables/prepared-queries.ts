@@ -1,5 +1,4 @@
-import type { PreparedQuery } from '@lictor/protocol';
-import { preparedQueryDefinition } from '@lictor/protocol/internal';
+import { type PreparedQuery, preparedQueryDefinition } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { foldName, rowKey } from './keys.ts';
 

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { raftIndex } from '@lictor/protocol/internal';
+import { raftIndex, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 
 const { bytes, integer, object, string } = schema;

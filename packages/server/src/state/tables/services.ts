@@ -1,5 +1,4 @@
-import { type NodeService, schema } from '@lictor/protocol';
-import { nodeService } from '@lictor/protocol/internal';
+import { type NodeService, nodeService, schema } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey, foldAddress, foldName } from './keys.ts';
 

@@ -1,5 +1,4 @@
-import type { Session } from '@lictor/protocol';
-import { session } from '@lictor/protocol/internal';
+import { type Session, session } from '@lictor/protocol/internal';
 import type { Table } from '../types.ts';
 import { compositeKey, rowKey } from './keys.ts';
 

@@ -1,5 +1,4 @@
-import { Secret } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { systemClock } from '@lictor/base/system';
 import {
   authorityKeyIdExtension,
   createTestCa,
@@ -8,6 +7,7 @@ import {
   subjectAltNameExtension,
   type TestCa,
 } from '@lictor/pki/testing';
+import { Secret } from '@lictor/protocol/internal';
 import type { RpcTlsMaterial, RpcTlsOptions } from '../material.ts';
 
 /** A CA for the certificates of agents, like that of `consul tls ca create`. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
-import { freePort } from '@lictor/protocol/testing';
+import { freePort } from '@lictor/base/system';
 import { describe, expect, it } from 'vitest';
 import { ask, READ_NODES, serviceRules, startAclCluster } from './testing/harness.ts';
 

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/protocol/testing';
+import { seededRandom } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
 import { ask, READ_NODES, serviceRules, startAclCluster } from './testing/harness.ts';
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
-import { describe, expect, it } from 'vitest';
-import { silentLogger } from '@lictor/protocol';
+import { silentLogger } from '@lictor/base';
 import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
+import { describe, expect, it } from 'vitest';
 import { serviceRules } from '../acl/testing/harness.ts';
 import { closed, echoes, get, listen, startPrograms } from './testing/harness.ts';
 

@@ -1,8 +1,8 @@
 import { connect, createServer } from 'node:net';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { Secret } from '@lictor/protocol';
-import type { TestAgent } from '../test-agent.ts';
 import { ask, READ_NODES, serviceRules, startAclCluster } from '../acl/testing/harness.ts';
+import type { TestAgent } from '../test-agent.ts';
 import { closed, echoes, get, listen, onlyPaths, startPrograms, trafficOf } from './testing/harness.ts';
 
 const edgeFrom = (Source: string, fields: object = {}) => ({ Source, Destination: 'api', Allowed: 1, ...fields });

@@ -1,4 +1,4 @@
-import type { TapFilter, TapPage, TapRecord } from '@lictor/protocol';
+import type { TapFilter, TapPage, TapRecord } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { ask, READ_NODES, serviceRules } from '../acl/testing/harness.ts';
 import type { LocalCluster } from '../start-cluster.ts';

@@ -1,8 +1,8 @@
 import workers, { type Worker } from 'node:cluster';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { freePort } from '@lictor/base/system';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { freePort } from '@lictor/protocol/testing';
 import { startCluster } from '../start-cluster.ts';
 
 async function start() {

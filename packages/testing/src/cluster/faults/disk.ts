@@ -1,4 +1,4 @@
-import type { SystemAdapters } from '@lictor/agent';
+import type { SystemAdapters } from '@lictor/agent/internal';
 
 type RaftStorage = Parameters<SystemAdapters['wrapStorage']>[0];
 

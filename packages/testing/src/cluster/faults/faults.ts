@@ -1,7 +1,6 @@
-import type { SystemAdapters } from '@lictor/agent';
-import { joinHostPort, parseHostPortOr } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
+import type { SystemAdapters } from '@lictor/agent/internal';
+import { type Clock, joinHostPort, parseHostPortOr } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import type { AgentPorts } from '../agent-config.ts';
 import type { TestAgent } from '../test-agent.ts';
 import { Disk, type DiskFault } from './disk.ts';

@@ -1,5 +1,5 @@
-import type { SystemAdapters } from '@lictor/agent';
-import type { Clock, Random } from '@lictor/protocol';
+import type { SystemAdapters } from '@lictor/agent/internal';
+import type { Clock, Random } from '@lictor/base';
 import type { Link } from './links.ts';
 
 type GossipTransport = Parameters<SystemAdapters['wrapGossip']>[0];

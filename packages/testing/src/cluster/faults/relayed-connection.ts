@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type Clock, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
 import type { Link } from './links.ts';
 
 /** Limits the data that a link holds back. A sender of more has to wait. */

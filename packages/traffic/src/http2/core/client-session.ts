@@ -1,5 +1,4 @@
-import { TokenBucket } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, TokenBucket } from '@lictor/base';
 import { NO_ERROR, REFUSED_STREAM } from './frame.ts';
 import { MAX_STREAMS, Session, type SessionOutput } from './session.ts';
 import { MAX_CONCURRENT_STREAMS, type Setting } from './settings.ts';

@@ -1,5 +1,4 @@
-import { TokenBucket } from '@lictor/base';
-import type { Clock } from '@lictor/protocol';
+import { type Clock, TokenBucket } from '@lictor/base';
 import { ConnectionError, ENHANCE_YOUR_CALM } from './frame.ts';
 
 /** The rate is above that of nghttp2, since a sidecar passes on the cancellations of many clients. */

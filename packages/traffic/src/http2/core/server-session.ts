@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { ConnectionError, MAX_STREAM_ID, NO_ERROR, PROTOCOL_ERROR, REFUSED_STREAM } from './frame.ts';
 import { Session, type SessionOutput } from './session.ts';
 import type { Stream, StreamEnd, StreamHandler } from './stream.ts';

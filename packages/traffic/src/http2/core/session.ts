@@ -1,11 +1,11 @@
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import { TransientMap } from '../../http/transient-map.ts';
 import { MAX_BLOCK_BYTES } from './field-size.ts';
 import { FloodGuard } from './flood-guard.ts';
-import { ConnectionError, ENHANCE_YOUR_CALM, FLOW_CONTROL_ERROR, MAX_STREAM_ID, NO_ERROR, PREFACE, PROTOCOL_ERROR } from './frame.ts';
 import { type FrameHandler, FrameParser } from './frame-parser.ts';
 import { FrameReader, type FrameSink } from './frame-reader.ts';
 import { FrameWriter, type Output } from './frame-writer.ts';
+import { ConnectionError, ENHANCE_YOUR_CALM, FLOW_CONTROL_ERROR, MAX_STREAM_ID, NO_ERROR, PREFACE, PROTOCOL_ERROR } from './frame.ts';
 import { HpackDecoder } from './hpack-decoder.ts';
 import { MessageHead } from './message-head.ts';
 import { MIN_STREAM_WINDOW_BYTES, ReceiveWindows } from './receive-windows.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
 import type { HttpHandler, HttpRequest, ResponseSink } from '../../http/exchange.ts';
 import { FRAME_HEAD_BYTES, GOAWAY, PREFACE, RST_STREAM, SETTINGS } from '../core/frame.ts';
 import { createHttp2Pool } from '../pool.ts';

@@ -1,6 +1,5 @@
-import { backoffMs, messageOf } from '@lictor/base';
+import { backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
 import type { JwtKey } from '@lictor/pki/internal';
-import { type Clock, type Logger, type Random, sleep } from '@lictor/protocol';
 import { type KeySource, readKeys } from './read-keys.ts';
 
 export interface KeyCacheDeps {

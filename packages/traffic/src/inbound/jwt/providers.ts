@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@lictor/base';
 import { type JwtProvider, jwtProviderSchema } from '@lictor/mesh/internal';
-import { type ConfigEntry, decode } from '@lictor/protocol';
-import { HTTP_TOKEN } from '@lictor/protocol/internal';
+import { type ConfigEntry, decode, HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { setHeader } from '../../http/headers.ts';
 import type { KeyCacheDeps } from './key-cache.ts';

@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
+import type { Clock } from '@lictor/base';
 import { readAnswer } from '@lictor/base/system';
 import type { JwtProvider } from '@lictor/mesh/internal';
 import { type JwtKey, readKeySet, tlsOptionsForUrl } from '@lictor/pki/internal';
-import type { Clock } from '@lictor/protocol';
 
 export type KeySource = NonNullable<JwtProvider['JSONWebKeySet']>;
 type Remote = NonNullable<KeySource['Remote']>;

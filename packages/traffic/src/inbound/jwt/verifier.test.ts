@@ -1,6 +1,7 @@
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { jwtProviderSchema } from '@lictor/mesh/internal';
-import { decode } from '@lictor/protocol';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
+import { decode } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { JWT_EXAMPLES, type JwtExample, keySetOf, tokenOf } from './testing/examples.ts';
 import { JwtVerifier } from './verifier.ts';

@@ -1,6 +1,6 @@
+import type { Clock } from '@lictor/base';
 import type { JwtProvider } from '@lictor/mesh/internal';
 import type { JwtKey } from '@lictor/pki/internal';
-import type { Clock } from '@lictor/protocol';
 import type { JWSHeaderParameters, JWTPayload } from 'jose';
 import { KeyCache, type KeyCacheDeps } from './key-cache.ts';
 

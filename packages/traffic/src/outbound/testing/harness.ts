@@ -1,5 +1,6 @@
+import { seededRandom } from '@lictor/base';
+import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { OWN_COUNTERS } from '../../counters/counter.ts';
-import { FakeClock, MemoryLogger, seededRandom } from '@lictor/protocol/testing';
 import {
   type BodySink,
   type HttpFailure,

@@ -1,4 +1,4 @@
-import { compileChain, parseConfigEntry } from '@lictor/mesh';
+import { compileChain, parseConfigEntry } from '@lictor/mesh/internal';
 import type { MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 
 type Fields = Readonly<Record<string, unknown>>;

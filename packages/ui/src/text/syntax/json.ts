@@ -1,5 +1,4 @@
-import { InputError } from '@lictor/protocol';
-import { parseInputJson } from '@lictor/protocol/internal';
+import { InputError, parseInputJson } from '@lictor/protocol/internal';
 import type { Fault } from './language.ts';
 
 export function findJsonFault(text: string): Fault | undefined {

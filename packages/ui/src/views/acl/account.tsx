@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { AclToken } from '@lictor/protocol';
+import type { AclToken } from '@lictor/protocol/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { mayLeavePage } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';

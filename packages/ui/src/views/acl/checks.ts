@@ -1,6 +1,5 @@
 import { isIdentityName, parsePolicy, policyNameFault, roleNameFault } from '@lictor/mesh/browser/acl/internal';
-import { formatDuration, parseDuration } from '@lictor/protocol';
-import { MIN_TOKEN_TTL_MS } from '@lictor/protocol/internal';
+import { formatDuration, MIN_TOKEN_TTL_MS, parseDuration } from '@lictor/protocol/internal';
 import { faultOf } from '../../text/syntax/json.ts';
 import type { Fault } from '../../text/syntax/language.ts';
 import type { Link, NodeIdentity, ServiceIdentity } from './model.ts';

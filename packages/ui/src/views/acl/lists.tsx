@@ -1,5 +1,11 @@
-import type { AclAuthMethod, AclBindingRule, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
-import { GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
+import {
+  type AclAuthMethod,
+  type AclBindingRule,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+  GLOBAL_MANAGEMENT_POLICY_ID,
+} from '@lictor/protocol/internal';
 import { KeyRound, Link, ShieldOff, Users } from 'lucide';
 import { link, navigate } from '../../api/location.ts';
 import { lictor } from '../../api/request.ts';

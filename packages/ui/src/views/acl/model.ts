@@ -1,4 +1,4 @@
-import type { AclPolicy, AclToken } from '@lictor/protocol';
+import type { AclPolicy, AclToken } from '@lictor/protocol/internal';
 
 export const NOUNS = { tokens: 'token', policies: 'policy', roles: 'role' } as const;
 export type Tab = keyof typeof NOUNS;

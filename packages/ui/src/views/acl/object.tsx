@@ -1,4 +1,4 @@
-import type { AclToken } from '@lictor/protocol';
+import type { AclToken } from '@lictor/protocol/internal';
 import { mayLeavePage } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';

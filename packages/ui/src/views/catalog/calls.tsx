@@ -1,4 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
+import type { ObservedTraffic } from '@lictor/protocol/internal';
 import { type LiveAnswer, useLive } from '../../api/live.ts';
 import type { Column } from '../../components/table.tsx';
 import { Status } from '../../components/values.tsx';

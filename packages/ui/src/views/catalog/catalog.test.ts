@@ -1,5 +1,4 @@
-import type { HealthCheck, NodeService, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
-import type { ListedService, NodeInfo } from '@lictor/protocol/internal';
+import type { HealthCheck, ListedService, NodeInfo, NodeService, ObservedTraffic, TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type Filter, filterRows } from '../../components/table-rows.ts';
 import { checkFilters, instanceFilters, nodeFilters, serviceFilters } from './filters.ts';

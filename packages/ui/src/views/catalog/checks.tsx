@@ -1,4 +1,4 @@
-import type { HealthCheck } from '@lictor/protocol';
+import type { HealthCheck } from '@lictor/protocol/internal';
 import { HeartPulse } from 'lucide';
 import { useMemo } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';

@@ -1,4 +1,4 @@
-import type { CheckServiceNode } from '@lictor/protocol';
+import type { CheckServiceNode } from '@lictor/protocol/internal';
 import { useMemo } from 'preact/hooks';
 import { type LiveAnswer, useLive } from '../../api/live.ts';
 import { path } from '../../text/path.ts';

@@ -1,6 +1,5 @@
 // The names and values of these filters are those of Consul's UI, so that its addresses select the same rows.
-import type { HealthCheck } from '@lictor/protocol';
-import type { NodeInfo } from '@lictor/protocol/internal';
+import type { HealthCheck, NodeInfo } from '@lictor/protocol/internal';
 import type { Filter } from '../../components/table-rows.ts';
 import { type Instance, ownHealthOf } from './instance-health.ts';
 import { describeMembership, type ServiceRow } from './service-rows.ts';

@@ -1,4 +1,4 @@
-import type { GatewayService } from '@lictor/protocol';
+import type { GatewayService } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { Live } from '../../components/loaded.tsx';
 import { Section } from '../../components/page.tsx';

@@ -1,5 +1,4 @@
-import type { CheckServiceNode, HealthCheck } from '@lictor/protocol';
-import { createSidecarLookup, type NodeInfo } from '@lictor/protocol/internal';
+import { type CheckServiceNode, createSidecarLookup, type HealthCheck, type NodeInfo } from '@lictor/protocol/internal';
 import { formatAddress } from '../../text/format.ts';
 import { countChecks, type Health, type HealthSummary, worstOf } from './summaries.ts';
 

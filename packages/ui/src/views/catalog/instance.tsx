@@ -1,4 +1,4 @@
-import type { ExposePath, ServiceAddress } from '@lictor/protocol';
+import type { ExposePath, ServiceAddress } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { Empty } from '../../components/empty.tsx';
 import { Loaded } from '../../components/loaded.tsx';

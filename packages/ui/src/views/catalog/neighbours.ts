@@ -1,6 +1,11 @@
-import type { ObservedTraffic, TrafficEdge, Upstream } from '@lictor/protocol';
-import type { TopologyNeighbour } from '@lictor/protocol/internal';
-import { foldName, isSameName } from '@lictor/protocol/service-name';
+import {
+  foldName,
+  isSameName,
+  type ObservedTraffic,
+  type TopologyNeighbour,
+  type TrafficEdge,
+  type Upstream,
+} from '@lictor/protocol/internal';
 import { type Figures, figuresOf, rankOf } from '../traffic/figures.ts';
 import { worstFirst } from './summaries.ts';
 

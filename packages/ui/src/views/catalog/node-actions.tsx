@@ -1,8 +1,8 @@
-import type { HealthCheck, NodeService } from '@lictor/protocol';
+import type { HealthCheck, NodeService } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { remoteDatacenter } from '../../api/location.ts';
-import { lictor, type Operation, operation } from '../../api/request.ts';
 import type { WritePermission } from '../../api/permissions.ts';
+import { lictor, type Operation, operation } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
 import { Notice } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';

@@ -1,6 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
-import type { ListedService } from '@lictor/protocol/internal';
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName, type ListedService, type ObservedTraffic } from '@lictor/protocol/internal';
 import { type Figures, figuresOf, rankOf, type Trouble } from '../traffic/figures.ts';
 import { type Health, worstFirst, worstOf } from './summaries.ts';
 

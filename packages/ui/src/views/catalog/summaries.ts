@@ -1,5 +1,4 @@
-import type { HealthCheck } from '@lictor/protocol';
-import type { ListedService, ServiceSummary } from '@lictor/protocol/internal';
+import type { HealthCheck, ListedService, ServiceSummary } from '@lictor/protocol/internal';
 import { formatCount } from '../../text/format.ts';
 import { withParameter } from '../../text/path.ts';
 

@@ -1,6 +1,4 @@
-import type { Upstream } from '@lictor/protocol';
-import type { ServiceTopology, TopologyNeighbour } from '@lictor/protocol/internal';
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName, type ServiceTopology, type TopologyNeighbour, type Upstream } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { datacenter, link, withParameters } from '../../api/location.ts';
 import { Empty } from '../../components/empty.tsx';

@@ -1,4 +1,4 @@
-import type { CaConfiguration, CaRoot, CaRoots } from '@lictor/protocol';
+import type { CaConfiguration, CaRoot, CaRoots } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { operation } from '../../api/request.ts';

@@ -1,5 +1,4 @@
-import type { CaRoot } from '@lictor/protocol';
-import { type CertificateLife, expiresSoon } from '@lictor/protocol/internal';
+import { type CaRoot, type CertificateLife, expiresSoon } from '@lictor/protocol/internal';
 import { useEffect, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { askAgent } from '../../api/request.ts';

@@ -1,4 +1,4 @@
-import type { FiredEvent } from '@lictor/protocol';
+import type { FiredEvent } from '@lictor/protocol/internal';
 import { Radio } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { remoteDatacenter } from '../../api/location.ts';

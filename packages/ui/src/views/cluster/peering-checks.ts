@@ -1,6 +1,5 @@
 import { isObject, parseHostPort } from '@lictor/base';
-import type { Peering } from '@lictor/protocol';
-import { isPeerName } from '@lictor/protocol/internal';
+import { isPeerName, type Peering } from '@lictor/protocol/internal';
 import { splitList } from '../../text/format.ts';
 import type { Remarks } from '../../text/remarks.ts';
 

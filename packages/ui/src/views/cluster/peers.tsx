@@ -1,4 +1,4 @@
-import type { CheckServiceNode, Peering } from '@lictor/protocol';
+import type { CheckServiceNode, Peering } from '@lictor/protocol/internal';
 import { Handshake } from 'lucide';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';

@@ -1,4 +1,4 @@
-import type { AutopilotConfiguration, AutopilotServer, AutopilotState } from '@lictor/protocol';
+import type { AutopilotConfiguration, AutopilotServer, AutopilotState } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { datacenter } from '../../api/location.ts';
 import { lictor, operation, saveFile, send } from '../../api/request.ts';

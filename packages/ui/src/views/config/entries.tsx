@@ -1,4 +1,4 @@
-import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol/internal';
 import { FileCog } from 'lucide';
 import { useState } from 'preact/hooks';
 import { type LiveAnswer, useLive, useLiveEach } from '../../api/live.ts';
@@ -10,8 +10,8 @@ import { Empty } from '../../components/empty.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
-import { faultIn } from '../../components/syntax.tsx';
 import { Source } from '../../components/source.tsx';
+import { faultIn } from '../../components/syntax.tsx';
 import { type Column, type Filter, Table } from '../../components/table.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { Notice } from '../../components/values.tsx';
@@ -19,7 +19,7 @@ import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { checkSyntax } from '../../text/syntax/check.ts';
 import { describeFault } from '../../text/syntax/language.ts';
-import { checkEntries, deleteEntry, type EntryFields, isKind, KINDS, putEntry, permissionFor, writableFields } from './entry.ts';
+import { checkEntries, deleteEntry, type EntryFields, isKind, KINDS, permissionFor, putEntry, writableFields } from './entry.ts';
 import { exampleEntry, FIXED_NAMES } from './examples.ts';
 import { LegacyWarning } from './legacy-warning.tsx';
 

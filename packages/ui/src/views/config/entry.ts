@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
-import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol';
-import { compareAndSet, lictor, type Operation, send } from '../../api/request.ts';
+import type { ConfigEntry, ConfigEntryKind } from '@lictor/protocol/internal';
 import type { WritePermission } from '../../api/permissions.ts';
+import { compareAndSet, lictor, type Operation, send } from '../../api/request.ts';
 import { path } from '../../text/path.ts';
 import { withInput } from '../../text/shell.ts';
 

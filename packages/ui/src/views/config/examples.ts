@@ -1,4 +1,4 @@
-import type { ConfigEntryKind } from '@lictor/protocol';
+import type { ConfigEntryKind } from '@lictor/protocol/internal';
 
 /** The only name that an entry of these kinds can have. */
 export const FIXED_NAMES: Partial<Record<ConfigEntryKind, string>> = {

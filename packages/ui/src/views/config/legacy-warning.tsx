@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { Notice } from '../../components/values.tsx';
 
 /** Warns that writing this entry stops the deprecated endpoints from managing its intentions, as in Consul. */

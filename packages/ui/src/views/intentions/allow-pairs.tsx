@@ -1,11 +1,10 @@
 import { messageOf } from '@lictor/base';
-import type { IntentionSuggestion } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName, type IntentionSuggestion } from '@lictor/protocol/internal';
 import { type Proposal, propose, WriteButton } from '../../components/confirm.tsx';
 import { Code } from '../../components/values.tsx';
 import { plural } from '../../text/format.ts';
-import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { putEntry, writableFields } from '../config/entry.ts';
+import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { describePair } from './pair.ts';
 import { absentEntry, type IntentionsEntry, ruleIn, withRule } from './write.tsx';
 

@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { link } from '../../api/location.ts';
 import { Action } from '../../components/confirm.tsx';

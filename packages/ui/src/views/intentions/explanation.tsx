@@ -1,6 +1,6 @@
-import type { Decision } from '@lictor/mesh';
 import { describeRule } from '@lictor/mesh/browser/internal';
-import type { Intention } from '@lictor/protocol';
+import type { Decision } from '@lictor/mesh/internal';
+import type { Intention } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
 import { lictor } from '../../api/request.ts';

@@ -1,5 +1,4 @@
-import type { Intention } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/service-name';
+import { type Intention, isSameName } from '@lictor/protocol/internal';
 import { ShieldCheck } from 'lucide';
 import { link } from '../../api/location.ts';
 import { lictor } from '../../api/request.ts';

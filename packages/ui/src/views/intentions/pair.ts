@@ -1,4 +1,4 @@
-import type { Intention, IntentionHeaderMatch, RouteMatch, TrafficEdge } from '@lictor/protocol';
+import type { Intention, IntentionHeaderMatch, RouteMatch, TrafficEdge } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { path } from '../../text/path.ts';
 

@@ -1,5 +1,5 @@
-import type { Verdict } from '@lictor/mesh';
-import type { IntentionSuggestion, IntentionSuggestions, UnsettledPair } from '@lictor/protocol';
+import type { Verdict } from '@lictor/mesh/internal';
+import type { IntentionSuggestion, IntentionSuggestions, UnsettledPair } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { Loaded } from '../../components/loaded.tsx';
 import { Section } from '../../components/page.tsx';

@@ -1,14 +1,13 @@
-import type { ConfigEntry } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/service-name';
+import { type ConfigEntry, isSameName } from '@lictor/protocol/internal';
 import { type LiveAnswer, orElse, useLive } from '../../api/live.ts';
-import type { Operation } from '../../api/request.ts';
 import type { WritePermission } from '../../api/permissions.ts';
+import type { Operation } from '../../api/request.ts';
 import { Action, type Proposal } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { deleteEntry, putEntry, writableFields } from '../config/entry.ts';
+import { LegacyWarning } from '../config/legacy-warning.tsx';
 import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
 
 export interface IntentionsEntry extends ConfigEntry {

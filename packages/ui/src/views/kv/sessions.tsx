@@ -1,4 +1,4 @@
-import type { Session } from '@lictor/protocol';
+import type { Session } from '@lictor/protocol/internal';
 import { Lock } from 'lucide';
 import { useState } from 'preact/hooks';
 import { orElse, useLive } from '../../api/live.ts';

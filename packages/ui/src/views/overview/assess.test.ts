@@ -1,4 +1,4 @@
-import type { TrafficEdge } from '@lictor/protocol';
+import type { TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { knowledgeOf, placeOf, type TroubledPair, troubledPairs, verdictOf } from './assess.ts';
 

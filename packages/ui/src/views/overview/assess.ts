@@ -1,4 +1,4 @@
-import type { DoctorFinding, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import type { DoctorFinding, ObservedTraffic, TrafficEdge } from '@lictor/protocol/internal';
 import { worstFirst } from '../catalog/summaries.ts';
 import { type Figures, figuresOf, rankOf } from '../traffic/figures.ts';
 

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { DoctorReport } from '@lictor/protocol';
+import type { DoctorReport } from '@lictor/protocol/internal';
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { askAgent } from '../../api/request.ts';

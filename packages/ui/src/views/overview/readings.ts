@@ -1,5 +1,4 @@
-import type { AutopilotState, CaRoot, HealthCheck, ObservedTraffic } from '@lictor/protocol';
-import type { ListedService } from '@lictor/protocol/internal';
+import type { AutopilotState, CaRoot, HealthCheck, ListedService, ObservedTraffic } from '@lictor/protocol/internal';
 import { useMemo } from 'preact/hooks';
 import { type LiveAnswer, useLive } from '../../api/live.ts';
 import { settings, token } from '../../api/session.ts';

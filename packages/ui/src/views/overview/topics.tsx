@@ -1,5 +1,4 @@
-import type { DoctorCheck, DoctorFinding, HealthCheck } from '@lictor/protocol';
-import type { ListedService } from '@lictor/protocol/internal';
+import type { DoctorCheck, DoctorFinding, HealthCheck, ListedService } from '@lictor/protocol/internal';
 import { link, remoteDatacenter, withParameters } from '../../api/location.ts';
 import { Time, toneOf } from '../../components/values.tsx';
 import { formatRate, formatShare, plural } from '../../text/format.ts';
@@ -8,8 +7,8 @@ import { certificatesOf, stateOf } from '../cluster/expiry.tsx';
 import { describePair, sourceOf } from '../intentions/pair.ts';
 import { type Knowledge, knowledgeOf, placeOf, type TroubledPair, troubledPairs } from './assess.ts';
 import { type Examination, isAtWork } from './doctor.ts';
-import type { Item, Topic } from './topic-card.tsx';
 import type { Readings } from './readings.ts';
+import type { Item, Topic } from './topic-card.tsx';
 
 const MESH_DISABLED = 'Connect must be enabled';
 

@@ -1,4 +1,4 @@
-import type { ChainTarget, DiscoveryChain } from '@lictor/protocol';
+import type { ChainTarget, DiscoveryChain } from '@lictor/protocol/internal';
 import type { Target } from './measure.ts';
 
 export interface RoutedTarget extends Target {

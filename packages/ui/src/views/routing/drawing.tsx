@@ -1,10 +1,10 @@
-import type { ChainNode, DiscoveryChain } from '@lictor/protocol';
+import type { ChainNode, DiscoveryChain } from '@lictor/protocol/internal';
 import { link, linkIn } from '../../api/location.ts';
 import { toneOf } from '../../components/values.tsx';
 import { formatShare, plural } from '../../text/format.ts';
 import { describeMatch } from '../../text/match.ts';
 import { formatWeight, type RoutedTarget } from './chain.ts';
-import { BoxGraph, type BoxEdge, type BoxNode } from './graph.tsx';
+import { type BoxEdge, BoxGraph, type BoxNode } from './graph.tsx';
 import { type Measure, targetName, troubleIn } from './measure.ts';
 
 /** Draws the compiled discovery chain: the way of a request from the router through splitters to the instances. */

@@ -1,5 +1,5 @@
 import { filterText } from '@lictor/mesh/browser/internal';
-import type { NodeService } from '@lictor/protocol';
+import type { NodeService } from '@lictor/protocol/internal';
 
 /** A key with more values, such as the name of a pod, tells instances apart and not versions. */
 const MAX_GROUPS = 8;

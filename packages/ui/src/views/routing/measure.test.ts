@@ -1,4 +1,4 @@
-import type { CheckServiceNode, InstanceTraffic, ObservedTraffic } from '@lictor/protocol';
+import type { CheckServiceNode, InstanceTraffic, ObservedTraffic } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { measure, type Observation } from './measure.ts';
 

@@ -1,6 +1,5 @@
 import { latencyQuantileMs } from '@lictor/mesh/browser/internal';
-import type { CheckServiceNode, InstanceTraffic, ObservedTraffic } from '@lictor/protocol';
-import { foldName, isSameName } from '@lictor/protocol/service-name';
+import { type CheckServiceNode, foldName, type InstanceTraffic, isSameName, type ObservedTraffic } from '@lictor/protocol/internal';
 import { formatShare } from '../../text/format.ts';
 import { type Trouble, troubleOf } from '../traffic/figures.ts';
 

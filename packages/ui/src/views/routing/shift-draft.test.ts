@@ -1,4 +1,4 @@
-import type { ConfigEntryKind, DiscoveryChain } from '@lictor/protocol';
+import type { ConfigEntryKind, DiscoveryChain } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { changesOf, findingsOf, presentWeights, rebalance, shiftTargets } from './shift-draft.ts';

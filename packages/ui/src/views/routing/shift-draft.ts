@@ -1,8 +1,7 @@
-import type { ConfigEntry, DiscoveryChain, ServiceSplit } from '@lictor/protocol';
-import { foldName, isSameName } from '@lictor/protocol/service-name';
+import { type ConfigEntry, type DiscoveryChain, foldName, isSameName, type ServiceSplit } from '@lictor/protocol/internal';
 import { formatWeight, targetsOf } from './chain.ts';
 import type { ProposedSubset } from './groupings.ts';
-import { type Measure, targetName, type Target } from './measure.ts';
+import { type Measure, type Target, targetName } from './measure.ts';
 
 /** Weights are counted in hundredths of a percent, as the servers do. */
 const WHOLE = 10_000;

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { ConfigEntry } from '@lictor/protocol';
+import type { ConfigEntry } from '@lictor/protocol/internal';
 import type { Proposal } from '../../components/confirm.tsx';
 import { Diff } from '../../components/diff.tsx';
 import { Notice } from '../../components/values.tsx';

@@ -1,5 +1,5 @@
 import { messageOf } from '@lictor/base';
-import type { CheckServiceNode, ConfigEntry, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol';
+import type { CheckServiceNode, ConfigEntry, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../../api/draft.ts';
 import { type LiveAnswer, orElse, useLive } from '../../api/live.ts';

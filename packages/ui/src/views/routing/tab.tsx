@@ -1,4 +1,4 @@
-import type { CheckServiceNode, DiscoveryChain } from '@lictor/protocol';
+import type { CheckServiceNode, DiscoveryChain } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { lazy } from '../../components/lazy.tsx';
 import { Live, Loading } from '../../components/loaded.tsx';
@@ -9,7 +9,7 @@ import { path } from '../../text/path.ts';
 import { rankOf } from '../traffic/figures.ts';
 import { formatWeight, type RoutedTarget, targetsOf } from './chain.ts';
 import { Basis, Healthy, PeriodSelect, RECEIVED_COLUMNS } from './figures.tsx';
-import { isHealthy, type Measure, type Measures, targetName, type Received, receivedBy, troubleIn } from './measure.ts';
+import { isHealthy, type Measure, type Measures, type Received, receivedBy, targetName, troubleIn } from './measure.ts';
 import { useMeasures } from './use-measures.ts';
 
 const ChainDrawing = lazy(async () => (await import('./drawing.tsx')).ChainDrawing);

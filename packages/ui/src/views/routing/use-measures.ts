@@ -1,4 +1,4 @@
-import type { CheckServiceNode, ObservedTraffic } from '@lictor/protocol';
+import type { CheckServiceNode, ObservedTraffic } from '@lictor/protocol/internal';
 import { useLiveEach } from '../../api/live.ts';
 import { choice } from '../../api/location.ts';
 import { path } from '../../text/path.ts';

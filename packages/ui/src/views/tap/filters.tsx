@@ -1,4 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
+import type { ObservedTraffic } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { parameter, setParameters } from '../../api/location.ts';
 import { Select, TextField } from '../../components/fields.tsx';

@@ -1,4 +1,4 @@
-import type { TapPage, TapRecord } from '@lictor/protocol';
+import type { TapPage, TapRecord } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { addPage, EMPTY_LOG, MAX_ROWS } from './log.ts';
 

@@ -1,5 +1,4 @@
-import type { TapPage, TapRecord } from '@lictor/protocol';
-import { missedBetween } from '@lictor/protocol/internal';
+import { missedBetween, type TapPage, type TapRecord } from '@lictor/protocol/internal';
 
 export const MAX_ROWS = 500;
 

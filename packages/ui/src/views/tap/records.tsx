@@ -1,5 +1,5 @@
 import { describeRule } from '@lictor/mesh/browser/internal';
-import type { TapInstance } from '@lictor/protocol';
+import type { TapInstance } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { type Column, Table } from '../../components/table.tsx';
 import { ServiceLink, Status } from '../../components/values.tsx';

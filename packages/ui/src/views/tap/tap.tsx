@@ -1,4 +1,4 @@
-import type { TapPage } from '@lictor/protocol';
+import type { TapPage } from '@lictor/protocol/internal';
 import { Activity, Pause, Play } from 'lucide';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { type LiveAnswer, useLive } from '../../api/live.ts';

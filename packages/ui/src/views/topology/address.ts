@@ -1,4 +1,4 @@
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName } from '@lictor/protocol/internal';
 import { parameter, setParameters } from '../../api/location.ts';
 
 export const PERIODS = { '5m': '5 minutes', '15m': '15 minutes', '1h': '1 hour' };

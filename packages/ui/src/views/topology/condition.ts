@@ -1,5 +1,4 @@
-import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol';
-import type { DeclaredUpstream } from '@lictor/protocol/internal';
+import type { DeclaredUpstream, ObservationPeriod, TrafficEdge } from '@lictor/protocol/internal';
 import type { Tone } from '../../components/values.tsx';
 import { formatLatency, formatRate, formatShare } from '../../text/format.ts';
 import { type Figures, figuresOf, rankOf, type Trouble } from '../traffic/figures.ts';

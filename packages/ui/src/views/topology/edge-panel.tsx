@@ -1,5 +1,5 @@
 import { describeRule } from '@lictor/mesh/browser/internal';
-import type { ObservationPeriod, ObservedTraffic, TrafficEdge } from '@lictor/protocol';
+import type { ObservationPeriod, ObservedTraffic, TrafficEdge } from '@lictor/protocol/internal';
 import { Radio } from 'lucide';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';

@@ -1,5 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName, type ObservedTraffic } from '@lictor/protocol/internal';
 import { Waypoints } from 'lucide';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { parameter } from '../../api/location.ts';
@@ -10,7 +9,6 @@ import type { Camera } from './camera.ts';
 import { Drawing } from './drawing.tsx';
 import { EdgePanel } from './edge-panel.tsx';
 import { EdgeTable } from './edge-table.tsx';
-
 import type { Mesh, Service } from './mesh.ts';
 import { ServicePanel } from './service-panel.tsx';
 import { Narrowings, Toolbar } from './toolbar.tsx';

@@ -1,5 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
-import type { GraphedService, ListedService } from '@lictor/protocol/internal';
+import type { GraphedService, ListedService, ObservedTraffic } from '@lictor/protocol/internal';
 import { useMemo, useRef } from 'preact/hooks';
 import type { LiveAnswer } from '../../api/live.ts';
 import { settings, token } from '../../api/session.ts';

@@ -1,5 +1,4 @@
-import type { TrafficEdge } from '@lictor/protocol';
-import type { DeclaredUpstream, ListedService } from '@lictor/protocol/internal';
+import type { DeclaredUpstream, ListedService, TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { labelOf } from './condition.ts';
 import { groupServices, suggestGrouping } from './groups.ts';

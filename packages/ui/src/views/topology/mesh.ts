@@ -1,6 +1,11 @@
-import type { ObservedTraffic, TrafficEdge } from '@lictor/protocol';
-import type { DeclaredUpstream, GraphedService, ListedService } from '@lictor/protocol/internal';
-import { foldName } from '@lictor/protocol/service-name';
+import {
+  type DeclaredUpstream,
+  foldName,
+  type GraphedService,
+  type ListedService,
+  type ObservedTraffic,
+  type TrafficEdge,
+} from '@lictor/protocol/internal';
 import { worstOf } from '../catalog/summaries.ts';
 import { type Figures, figuresOf } from '../traffic/figures.ts';
 import { type Condition, conditionOf, type ServiceStatus, statusOf } from './condition.ts';

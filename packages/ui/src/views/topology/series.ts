@@ -1,4 +1,4 @@
-import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol';
+import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol/internal';
 
 export const MINUTE_MS = 60_000;
 /** Counts reach the servers some seconds late, so a minute that has just begun would look like a drop. It is shown from this age on. */

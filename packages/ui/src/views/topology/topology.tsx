@@ -1,5 +1,4 @@
-import type { ObservedTraffic } from '@lictor/protocol';
-import type { GraphedService, ListedService } from '@lictor/protocol/internal';
+import type { GraphedService, ListedService, ObservedTraffic } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { choice } from '../../api/location.ts';
 import { lazy } from '../../components/lazy.tsx';

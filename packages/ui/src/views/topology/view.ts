@@ -1,12 +1,12 @@
-import { foldName } from '@lictor/protocol/service-name';
+import { foldName } from '@lictor/protocol/internal';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { choice, datacenter, parameter } from '../../api/location.ts';
-import { FILTERS, HOPS, hiddenServices, listParameter } from './address.ts';
+import { FILTERS, hiddenServices, HOPS, listParameter } from './address.ts';
 import { isTroubled } from './condition.ts';
-import { GROUPINGS, type GroupCriterion, groupServices, suggestGrouping } from './groups.ts';
+import { type GroupCriterion, GROUPINGS, groupServices, suggestGrouping } from './groups.ts';
 import type { KeptGrid } from './layout/extend.ts';
 import { GridMemory } from './layout/memory.ts';
-import { type Placement, place } from './layout/place.ts';
+import { place, type Placement } from './layout/place.ts';
 import { type Edge, edgesAround, type Mesh, type Service } from './mesh.ts';
 import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
 

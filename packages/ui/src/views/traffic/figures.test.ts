@@ -1,4 +1,4 @@
-import type { TrafficEdge } from '@lictor/protocol';
+import type { TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { formatRate, formatShare } from '../../text/format.ts';
 import { figuresOf } from './figures.ts';

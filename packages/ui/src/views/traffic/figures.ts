@@ -1,4 +1,4 @@
-import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol';
+import type { ObservationPeriod, TrafficEdge } from '@lictor/protocol/internal';
 
 /** The shares of failed calls from which traffic is shown as a warning, and as failing. */
 const WARNING_SHARE = 0.01;

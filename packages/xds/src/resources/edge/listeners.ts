@@ -1,7 +1,6 @@
 import type { Steps } from '@lictor/base';
 import { EDGE_LIMITS } from '@lictor/mesh/internal';
-import type { IssuedCert } from '@lictor/protocol';
-import type { EdgeCertificate, EdgeListener, EdgeSnapshot } from '@lictor/protocol/internal';
+import type { EdgeCertificate, EdgeListener, EdgeSnapshot, IssuedCert } from '@lictor/protocol/internal';
 import {
   type FilterChain,
   namedConfig,

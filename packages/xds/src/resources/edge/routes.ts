@@ -1,7 +1,6 @@
 import { mapInSteps, type Steps } from '@lictor/base';
 import { chainBehind, edgeUpstreamId, HIDDEN_DOT_SEGMENT } from '@lictor/mesh/internal';
-import type { DiscoveryChain, RouteMatch } from '@lictor/protocol';
-import type { EdgeBackend, EdgeListener, EdgeRule } from '@lictor/protocol/internal';
+import type { DiscoveryChain, EdgeBackend, EdgeListener, EdgeRule, RouteMatch } from '@lictor/protocol/internal';
 import type { HttpManager, Route } from '../../proto/index.ts';
 import { addRoutes } from '../listeners.ts';
 import { faultFilters } from '../outbound.ts';

@@ -1,4 +1,4 @@
-import type { IntentionJwtRequirement } from '@lictor/protocol';
+import type { IntentionJwtRequirement } from '@lictor/protocol/internal';
 import type { ProtoMessage } from '../../proto/index.ts';
 import { allOf, anyOf, type Condition } from './condition.ts';
 

@@ -1,6 +1,5 @@
-import { type CompiledIntentions, compileIntentions } from '@lictor/mesh';
-import { WILDCARD } from '@lictor/protocol';
-import { foldName, type InboundSnapshot } from '@lictor/protocol/internal';
+import { type CompiledIntentions, compileIntentions } from '@lictor/mesh/internal';
+import { foldName, type InboundSnapshot, WILDCARD } from '@lictor/protocol/internal';
 import { escapePattern } from './condition.ts';
 
 /** The service names that a certificate can have. */

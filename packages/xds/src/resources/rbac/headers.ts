@@ -1,4 +1,4 @@
-import type { Intention, IntentionHeaderMatch } from '@lictor/protocol';
+import type { Intention, IntentionHeaderMatch } from '@lictor/protocol/internal';
 import { type HttpFilter, namedConfig, type ProtoMessage } from '../../proto/index.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 

@@ -1,5 +1,5 @@
 import { compileRegex, spellRulePath } from '@lictor/mesh/internal';
-import type { IntentionHttpPermission } from '@lictor/protocol';
+import type { IntentionHttpPermission } from '@lictor/protocol/internal';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';
 
 // Envoy resolves dot segments and merges slashes, but cannot bring a path into the canonical form of `canonicalisePath`. So these conditions

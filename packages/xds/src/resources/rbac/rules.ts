@@ -1,8 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { IntentionSource } from '@lictor/mesh';
-import { hasPathRule, isAudited, strongestRules, tokenGuardsOf } from '@lictor/mesh/internal';
-import { decode, type Intention, type IntentionPermission, WILDCARD } from '@lictor/protocol';
-import { foldName, type InboundSnapshot, intentionJwtRequirement, intentionPermission } from '@lictor/protocol/internal';
+import { hasPathRule, type IntentionSource, isAudited, strongestRules, tokenGuardsOf } from '@lictor/mesh/internal';
+import {
+  decode,
+  foldName,
+  type InboundSnapshot,
+  type Intention,
+  intentionJwtRequirement,
+  type IntentionPermission,
+  intentionPermission,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import type { ProtoMessage } from '../../proto/index.ts';
 import { hasToken } from './claims.ts';
 import { allOf, anyOf, type Condition, escapePattern, not } from './condition.ts';

@@ -1,4 +1,4 @@
-import { LICTOR_VERSION } from '@lictor/protocol';
+import { LICTOR_VERSION } from '@lictor/protocol/internal';
 import { JSON_TYPE } from '../../reply/reply.ts';
 import { text } from './json-schema.ts';
 import { OPERATIONS } from './operations.ts';

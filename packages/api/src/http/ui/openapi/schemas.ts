@@ -1,5 +1,4 @@
-import type { Decision } from '@lictor/mesh';
-import type { ExplainedDecision } from '@lictor/mesh/internal';
+import type { Decision, ExplainedDecision } from '@lictor/mesh/internal';
 import type * as api from '@lictor/protocol';
 import {
   ACL_ACCESSES,

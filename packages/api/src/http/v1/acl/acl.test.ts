@@ -1,7 +1,7 @@
+import { silentMetrics } from '@lictor/base';
+import { MemoryLogger } from '@lictor/base/testing';
 import { Authorizers } from '@lictor/mesh/internal';
-import { decode, LictorError, Secret, silentMetrics } from '@lictor/protocol';
-import { aclToken } from '@lictor/protocol/internal';
-import { MemoryLogger } from '@lictor/protocol/testing';
+import { aclToken, decode, Secret, UnknownMethodError } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestApi } from '../../../testing/http.ts';
 import { type FakeHandlers, FakeServerRpc, readReply, writeReply } from '../../../testing/server-rpc.ts';
@@ -38,7 +38,7 @@ describe('/v1/acl', () => {
   });
 
   it('lists no OIDC methods when the servers are of an earlier release', async () => {
-    const unknown = new LictorError('invalid-argument', 'unknown RPC method: ACL.OidcMethodList');
+    const unknown = new UnknownMethodError('ACL.OidcMethodList');
     const { ask } = await start({ 'ACL.OidcMethodList': () => Promise.reject(unknown) });
     expect(await ask('GET /v1/internal/ui/oidc-auth-methods')).toBe('200 []');
   });

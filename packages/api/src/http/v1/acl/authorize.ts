@@ -1,7 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { hasNames, unobserved } from '@lictor/mesh/internal';
-import { type AclResource, schema } from '@lictor/protocol';
-import { ACL_RESOURCES, type RequiredAccess } from '@lictor/protocol/internal';
+import { type Authorizer, hasNames, unobserved } from '@lictor/mesh/internal';
+import { ACL_RESOURCES, type AclResource, type RequiredAccess, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

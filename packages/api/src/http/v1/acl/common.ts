@@ -1,5 +1,4 @@
-import { LictorError, type RpcReply, type RpcRequest, type schema } from '@lictor/protocol';
-import type { ReadMethod } from '@lictor/protocol/internal';
+import { LictorError, type ReadMethod, type RpcReply, type RpcRequest, type schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

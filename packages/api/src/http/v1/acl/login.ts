@@ -1,6 +1,11 @@
-import { messageOf } from '@lictor/base';
-import { type CallOptions, NO_TOKEN } from '@lictor/protocol';
-import { aclLoginRequest, oidcAuthUrlRequest, oidcCallbackRequest } from '@lictor/protocol/internal';
+import {
+  aclLoginRequest,
+  type CallOptions,
+  NO_TOKEN,
+  oidcAuthUrlRequest,
+  oidcCallbackRequest,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../../reply/reply.ts';
@@ -34,7 +39,7 @@ async function logout(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function oidcMethods(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await deps.server.call('ACL.OidcMethodList', {}, withoutToken(request)).catch((thrown: unknown) => {
     // Servers of an earlier release lack the method, and their users sign in with a token.
-    if (messageOf(thrown).includes('unknown RPC method')) return { value: [] };
+    if (thrown instanceof UnknownMethodError) return { value: [] };
     throw thrown;
   });
   return jsonReply(encodeJson(value, request.indent));

@@ -1,6 +1,5 @@
 import { parsePolicy } from '@lictor/mesh/internal';
-import { type AclPolicy, InputError } from '@lictor/protocol';
-import { aclPolicy } from '@lictor/protocol/internal';
+import { type AclPolicy, aclPolicy, InputError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,5 +1,5 @@
 import { translateLegacyRules } from '@lictor/mesh/internal';
-import { InputError } from '@lictor/protocol';
+import { InputError } from '@lictor/protocol/internal';
 import { badRequest } from '../../errors.ts';
 import { type Reply, textReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { POLICY_TEMPLATES, type PolicyTemplate, renderTemplate } from '@lictor/mesh/internal';
-import type { AclPolicy } from '@lictor/protocol';
-import { aclTemplateVariables } from '@lictor/protocol/internal';
+import { type AclPolicy, aclTemplateVariables } from '@lictor/protocol/internal';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../../reply/reply.ts';

@@ -1,6 +1,5 @@
 import { isTokenNotFound } from '@lictor/mesh/internal';
-import { type AclToken, type AclTokenRequest, LictorError, schema } from '@lictor/protocol';
-import { aclTokenRequest } from '@lictor/protocol/internal';
+import { type AclToken, type AclTokenRequest, aclTokenRequest, LictorError, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

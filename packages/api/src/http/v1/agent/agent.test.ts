@@ -1,5 +1,5 @@
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { type Intention, Secret } from '@lictor/protocol';
+import { type Intention, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../../../testing/http.ts';
 import { readReply } from '../../../testing/server-rpc.ts';

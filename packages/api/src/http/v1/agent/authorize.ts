@@ -1,10 +1,7 @@
-import type { RuntimeConfig } from '@lictor/config';
-import { enforcedDefaultPolicy } from '@lictor/config/internal';
-import { type Decision, evaluateIntention } from '@lictor/mesh';
-import { AuditLog, splitDefaultRule } from '@lictor/mesh/internal';
+import { enforcedDefaultPolicy, type RuntimeConfig } from '@lictor/config/internal';
+import { AuditLog, type Decision, evaluateIntention, splitDefaultRule } from '@lictor/mesh/internal';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
-import type { Intention } from '@lictor/protocol';
-import { connectAuthorizeRequest } from '@lictor/protocol/internal';
+import { connectAuthorizeRequest, type Intention } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,13 +1,13 @@
 import { agentCheckFilterType } from '@lictor/mesh/internal';
-import { checkDefinition, LictorError, schema } from '@lictor/protocol';
+import { checkDefinition, LictorError, schema } from '@lictor/protocol/internal';
 import type { CheckUpdateStatus } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { EMPTY_REPLY, jsonReply, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
-import { badRequest } from '../../errors.ts';
 import { withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { agentCheckJson } from '../../serializers/check.ts';

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
@@ -6,8 +6,8 @@ import { refuseNamespace } from '../../request/enterprise.ts';
 import { cacheOptions, parseReadParameters } from '../../request/read-options.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { serializeCaRoots, serializeLeaf } from '../../serializers/connect.ts';
-import { ConnectAuthorizer } from './authorize.ts';
 import { cacheHeaders } from '../read.ts';
+import { ConnectAuthorizer } from './authorize.ts';
 
 /** /v1/agent/connect: the data that proxies need, always from the agent's cache. */
 export function createAgentConnectRoutes() {

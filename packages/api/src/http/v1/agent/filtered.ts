@@ -1,6 +1,5 @@
-import type { Authorizer } from '@lictor/mesh';
-import { compileFilter, FilterError, type FilterType } from '@lictor/mesh';
-import { LictorError } from '@lictor/protocol';
+import { type Authorizer, compileFilter, FilterError, type FilterType } from '@lictor/mesh/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { withPermissions } from '../../routing/authorize.ts';

@@ -1,11 +1,10 @@
-import type { HealthCheck, NodeService } from '@lictor/protocol';
-import { isSameName } from '@lictor/protocol/internal';
+import { type HealthCheck, isSameName, type NodeService } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { JSON_TYPE, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
-import { badRequest } from '../../errors.ts';
 import { requireAccess } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { agentServiceJson } from '../../serializers/agent-service.ts';

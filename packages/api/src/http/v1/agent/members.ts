@@ -1,11 +1,11 @@
 import { agentMemberFilterType } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { jsonReply, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refusePartition } from '../../request/enterprise.ts';
-import { badRequest } from '../../errors.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { filterItems } from './filtered.ts';
 import { hiddenHeader } from './hidden-header.ts';

@@ -1,8 +1,8 @@
-import { LOG_LEVELS, type LogLevel } from '@lictor/protocol';
+import { LOG_LEVELS, type LogLevel } from '@lictor/base';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { closed, JSON_TYPE, type Reply, streamReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
-import { badRequest } from '../../errors.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
 /** GET /v1/agent/monitor: log lines until the client disconnects. */

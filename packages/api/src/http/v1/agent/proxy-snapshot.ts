@@ -1,6 +1,7 @@
+import { sleep } from '@lictor/base';
 import { representedBy, requireAccess } from '@lictor/mesh/internal';
-import { LictorError, sleep } from '@lictor/protocol';
 import {
+  LictorError,
   type ProxySnapshotChange,
   type ProxySnapshotRequest,
   proxySnapshotRequest,
@@ -10,7 +11,7 @@ import { SnapshotStream } from '../../../proxy-streams/snapshot-stream.ts';
 import { StreamPermissions } from '../../../proxy-streams/stream-permissions.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { type Reply, type StreamSink, streamReply } from '../../reply/reply.ts';
+import { type Reply, streamReply, type StreamSink } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { requireThroughout } from '../../routing/authorize.ts';

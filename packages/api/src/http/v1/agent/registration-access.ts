@@ -1,5 +1,12 @@
-import type { Authorizer, NormalisedService } from '@lictor/mesh';
-import { assignCheckIds, LIVENESS_CHECK_ID, NODE_MAINTENANCE_ID, requireAccess, serviceMaintenanceId } from '@lictor/mesh/internal';
+import {
+  assignCheckIds,
+  type Authorizer,
+  LIVENESS_CHECK_ID,
+  NODE_MAINTENANCE_ID,
+  type NormalisedService,
+  requireAccess,
+  serviceMaintenanceId,
+} from '@lictor/mesh/internal';
 import { foldName } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 

@@ -1,6 +1,5 @@
-import { normaliseService, validateService } from '@lictor/mesh';
-import { expandSidecar } from '@lictor/mesh/internal';
-import { LictorError, NO_TOKEN, Secret, type ServiceDefinition, serviceDefinition } from '@lictor/protocol';
+import { expandSidecar, normaliseService, validateService } from '@lictor/mesh/internal';
+import { LictorError, NO_TOKEN, Secret, type ServiceDefinition, serviceDefinition } from '@lictor/protocol/internal';
 import type { RegisterOptions } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';

@@ -1,5 +1,5 @@
 import { agentServiceFilterType } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { EffectiveService } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

@@ -1,4 +1,4 @@
-import { LictorError, schema, Secret } from '@lictor/protocol';
+import { LictorError, schema, Secret } from '@lictor/protocol/internal';
 import type { AgentTokenKind, ApiDeps } from '../../deps.ts';
 import { EMPTY_REPLY, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

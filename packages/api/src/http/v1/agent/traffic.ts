@@ -1,6 +1,5 @@
 import { authorizeReport, validateTrafficReport, withInstance } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
-import { trafficReport } from '@lictor/protocol/internal';
+import { LictorError, trafficReport } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { EMPTY_REPLY, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

@@ -1,5 +1,4 @@
-import { evaluateIntention } from '@lictor/mesh';
-import { type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh/internal';
+import { evaluateIntention, type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';

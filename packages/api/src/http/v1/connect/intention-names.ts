@@ -1,7 +1,6 @@
-import { LictorError } from '@lictor/protocol';
-import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { DEFAULT_NAMESPACE, LictorError } from '@lictor/protocol/internal';
 import { badRequest } from '../../errors.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
 
 /** A service name in the forms that intention endpoints accept: `name`, `ns/name`, `partition/ns/name`, `peer:p/name`. */
 export interface NamedService {

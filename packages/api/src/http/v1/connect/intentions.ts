@@ -1,6 +1,5 @@
 import { encodeIntention } from '@lictor/mesh/internal';
-import { type CallOptions, type Intention, type IntentionRequest, LictorError } from '@lictor/protocol';
-import { intentionRequest } from '@lictor/protocol/internal';
+import { type CallOptions, type Intention, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { catalogMetaHeaders, jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';
@@ -12,8 +11,8 @@ import { parseReadParameters, readOptions } from '../../request/read-options.ts'
 import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { defaultPolicy } from '../agent/authorize.ts';
-import { onlyParameter, parseServiceName, refuse, sourceAndDestination } from './intention-names.ts';
 import { readThroughCache, withFailedMeta } from '../read.ts';
+import { onlyParameter, parseServiceName, refuse, sourceAndDestination } from './intention-names.ts';
 
 const serializeIntentions = sharedListSerializer(encodeIntention);
 

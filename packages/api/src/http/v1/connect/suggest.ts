@@ -1,16 +1,24 @@
 import { flatMapInSteps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { hiddenShare, largestShare, splitDefaultRule, suggestIntentions } from '@lictor/mesh/internal';
-import { type CallOptions, type IntentionSuggestions, LictorError, type TrafficEdge } from '@lictor/protocol';
-import { foldName, isSameName, type JsonText, type ListedService } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  foldName,
+  type IntentionSuggestions,
+  isSameName,
+  type JsonText,
+  LictorError,
+  type ListedService,
+  type TrafficEdge,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import { encodeWithLists } from '../../reply/sliced-json.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
+import { readOptions } from '../../request/read-options.ts';
 import { withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
-import { readOptions } from '../../request/read-options.ts';
 import { readableItems } from '../agent/filtered.ts';
 import { parseWindowMs } from './traffic.ts';
 

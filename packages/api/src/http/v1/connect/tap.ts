@@ -1,4 +1,4 @@
-import { LictorError, type TapFilter } from '@lictor/protocol';
+import { type TapFilter, UnknownMethodError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
@@ -34,6 +34,6 @@ function parseFilter({ query }: ApiRequest): TapFilter {
 }
 
 function explainOldServer(thrown: unknown): never {
-  if (!LictorError.from(thrown).message.includes('unknown RPC method')) throw thrown;
+  if (!(thrown instanceof UnknownMethodError)) throw thrown;
   throw badRequest('A server runs a version of Lictor that cannot tap. Upgrade all servers first');
 }

@@ -1,5 +1,4 @@
-import { parseDuration } from '@lictor/protocol';
-import { adviseDuration, type TrafficQuery } from '@lictor/protocol/internal';
+import { adviseDuration, parseDuration, type TrafficQuery } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';

@@ -1,4 +1,4 @@
-import { type CallOptions, LictorError } from '@lictor/protocol';
+import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../../testing/http.ts';
 import { readReply } from '../../../testing/server-rpc.ts';

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { allowAll } from '@lictor/mesh/internal';
-import { Secret } from '@lictor/protocol';
-import { FakeClock } from '@lictor/protocol/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../../testing/http.ts';
 import { sendRaw, statusesOf } from '../../../testing/raw-http.ts';

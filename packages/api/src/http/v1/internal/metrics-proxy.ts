@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { requestOutside } from '@lictor/base/system';
-import type { MetricsProxyConfig } from '@lictor/config';
+import type { MetricsProxyConfig } from '@lictor/config/internal';
 import { requireAccessBelow } from '@lictor/mesh/internal';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { JSON_TYPE, type Reply, textReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';

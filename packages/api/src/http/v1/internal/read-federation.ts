@@ -1,4 +1,5 @@
-import { type CheckServiceNode, LictorError, type QueryMeta, sleep } from '@lictor/protocol';
+import { sleep } from '@lictor/base';
+import { type CheckServiceNode, LictorError, type QueryMeta } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { parseReadParameters, readOptions } from '../../request/read-options.ts';

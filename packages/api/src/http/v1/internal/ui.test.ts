@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../../../testing/http.ts';
 import { FakeServerRpc } from '../../../testing/server-rpc.ts';

@@ -1,6 +1,12 @@
 import { encodeIntention } from '@lictor/mesh/internal';
-import { LictorError, type RpcRequest, type RpcValue } from '@lictor/protocol';
-import { type InternalContract, type ReadReply, TOPOLOGY_KINDS } from '@lictor/protocol/internal';
+import {
+  type InternalContract,
+  LictorError,
+  type ReadReply,
+  type RpcRequest,
+  type RpcValue,
+  TOPOLOGY_KINDS,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson, escapeHtml } from '../../reply/encode-json.ts';

@@ -1,5 +1,4 @@
-import { formatDuration } from '@lictor/protocol';
-import { parseInput } from '@lictor/protocol/internal';
+import { formatDuration, parseInput } from '@lictor/protocol/internal';
 import type { AuthMethodInput } from '@lictor/sdk';
 import { CommandFailure, type Invocation } from '../../../framework/command.ts';
 import { loadTextArgument } from '../../../framework/data-source.ts';

@@ -1,5 +1,4 @@
-import type { ApiAuthMethod, AuthMethodSummary } from '@lictor/sdk';
-import { stringifyJson } from '@lictor/sdk/internal';
+import { type ApiAuthMethod, type AuthMethodSummary, stringifyJson } from '@lictor/sdk';
 import { sortMaps } from '../../../text/go-maps.ts';
 import { type Field, fieldLines, metaFields, section } from '../shared/output.ts';
 

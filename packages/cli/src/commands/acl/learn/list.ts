@@ -1,4 +1,4 @@
-import type { AclLearning } from '@lictor/protocol';
+import type { AclLearning } from '@lictor/protocol/internal';
 import { withErrorPrefix } from '../../../framework/command.ts';
 import { defineAclCommand } from '../shared/command.ts';
 import { fieldLines, formatFlags, section, show } from '../shared/output.ts';

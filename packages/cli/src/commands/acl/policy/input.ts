@@ -1,4 +1,4 @@
-import { parseRules } from '@lictor/mesh';
+import { parseRules } from '@lictor/mesh/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import { loadTextArgument } from '../../../framework/data-source.ts';
 import { listFlag, stringFlag } from '../../../framework/flag-types.ts';

@@ -1,4 +1,4 @@
-import { InputError } from '@lictor/protocol';
+import { InputError } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import {
   type ApiInvocation,

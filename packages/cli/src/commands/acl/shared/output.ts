@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { isObject } from '@lictor/base';
-import { stringifyJson } from '@lictor/sdk/internal';
+import { stringifyJson } from '@lictor/sdk';
 import { booleanFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { type Flag, FlagError } from '../../../framework/flags.ts';
 import { type Io, print } from '../../../framework/io.ts';

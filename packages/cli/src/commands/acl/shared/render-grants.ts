@@ -1,4 +1,4 @@
-import type { AclLink } from '@lictor/protocol';
+import type { AclLink } from '@lictor/protocol/internal';
 import type { ApiGrants, ApiToken, NodeIdentity, ServiceIdentity, TemplatedPolicy } from '@lictor/sdk';
 import { indented, section } from './output.ts';
 

@@ -1,5 +1,4 @@
-import { InputError, schema } from '@lictor/protocol';
-import { parseInput } from '@lictor/protocol/internal';
+import { InputError, parseInput, schema } from '@lictor/protocol/internal';
 import type { TemplatedPolicy, TemplateVariables } from '@lictor/sdk';
 import { CommandFailure, type Invocation } from '../../../framework/command.ts';
 import { loadTextFile } from '../../../framework/data-source.ts';

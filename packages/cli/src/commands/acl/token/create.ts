@@ -1,4 +1,4 @@
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import { CommandFailure, withErrorPrefix } from '../../../framework/command.ts';
 import { booleanFlag, durationFlag, stringFlag } from '../../../framework/flag-types.ts';
 import { defineAclCommand, loadSecret } from '../shared/command.ts';

@@ -1,5 +1,5 @@
 import { POLICY_TEMPLATES, renderTemplate } from '@lictor/mesh/internal';
-import type { AclLink } from '@lictor/protocol';
+import type { AclLink } from '@lictor/protocol/internal';
 import type { ExpandedToken } from '@lictor/sdk';
 import { indented, section } from '../shared/output.ts';
 import { describeNodeIdentity, describeServiceIdentity, type Grants, templateDetails } from '../shared/render-grants.ts';

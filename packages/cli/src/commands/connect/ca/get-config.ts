@@ -1,4 +1,4 @@
-import { stringifyJson } from '@lictor/sdk/internal';
+import { stringifyJson } from '@lictor/sdk';
 import { defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { consistencyOf, serverFlags } from '../../../framework/http-flags.ts';

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { caLifetimes, parseInput } from '@lictor/protocol/internal';
+import { caLifetimes, parseInput, schema } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
 import { loadTextFile } from '../../../framework/data-source.ts';
 import { decodeInput } from '../../../framework/decode-input.ts';

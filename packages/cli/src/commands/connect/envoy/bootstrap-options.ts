@@ -1,8 +1,7 @@
 import type { HostPort } from '@lictor/base';
-import { Secret } from '@lictor/protocol';
+import { Secret } from '@lictor/protocol/internal';
 import type { AgentService, LictorClient } from '@lictor/sdk';
-import type { BootstrapOptions } from '@lictor/xds';
-import { accessLogsOf, type PrometheusOptions } from '@lictor/xds/internal';
+import { accessLogsOf, type BootstrapOptions, type PrometheusOptions } from '@lictor/xds/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import { clientConfig } from '../../../framework/http-flags.ts';
 import type { Io } from '../../../framework/io.ts';

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClient, type LictorClient } from '@lictor/sdk';
-import type { ProtoMessage } from '@lictor/xds';
+import type { ProtoMessage } from '@lictor/xds/internal';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type RecordedResponse, startFakeAgent } from '../../../testing/fake-agent.ts';
 import { type LiveAgent, startLiveAgent } from '../../../testing/live-agent.ts';
-import { type RunOptions, run } from '../../../testing/run.ts';
+import { run, type RunOptions } from '../../../testing/run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lictor-envoy-'));
 const CA = join(folder, 'consul-agent-ca.pem');

@@ -1,5 +1,5 @@
 import type { LictorClient } from '@lictor/sdk';
-import { buildBootstrap } from '@lictor/xds';
+import { buildBootstrap } from '@lictor/xds/internal';
 import { CommandFailure, defineApiCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { type Io, print, printError } from '../../../framework/io.ts';
@@ -9,7 +9,7 @@ import { fetchProxy } from '../registered-proxy.ts';
 import { resolveAddress, warnOfTakenAdminPort } from './addresses.ts';
 import { checkEnvoyBinary, findEnvoyBinary, warnOfEnvoyVersion } from './binary.ts';
 import { generalOptions, proxyOptions } from './bootstrap-options.ts';
-import { type EnvoyFlagValues, envoyFlags } from './flags.ts';
+import { envoyFlags, type EnvoyFlagValues } from './flags.ts';
 import { execEnvoy } from './launch.ts';
 
 export const command = defineApiCommand({

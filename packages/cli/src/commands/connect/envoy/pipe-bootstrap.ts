@@ -3,8 +3,8 @@ import { lstat, rm } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
-import { sleep } from '@lictor/protocol';
-import { systemClock } from '@lictor/protocol/system';
+import { sleep } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 

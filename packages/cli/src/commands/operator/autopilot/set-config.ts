@@ -1,4 +1,4 @@
-import { formatDuration } from '@lictor/protocol';
+import { formatDuration } from '@lictor/protocol/internal';
 import type { AutopilotConfiguration } from '@lictor/sdk';
 import { defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';

@@ -1,4 +1,4 @@
-import type { RpcValue } from '@lictor/protocol';
+import type { RpcValue } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { booleanFlag } from '../../../framework/flag-types.ts';

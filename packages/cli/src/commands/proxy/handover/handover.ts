@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { createNotifySocket } from '@lictor/agent/internal';
-import { messageOf } from '@lictor/base';
-import type { Clock, Logger } from '@lictor/protocol';
+import { type Clock, type Logger, messageOf } from '@lictor/base';
 import { SocketKeeper } from '@lictor/proxy/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import type { Io } from '../../../framework/io.ts';

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@lictor/protocol';
+import { type Clock, sleep } from '@lictor/base';
 import type { PredecessorMessage, ServingIds, SuccessorMessage } from './messages.ts';
 
 const REPORT_INTERVAL_MS = 50;

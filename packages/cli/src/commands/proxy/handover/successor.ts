@@ -1,5 +1,5 @@
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process';
-import type { Clock } from '@lictor/protocol';
+import type { Clock } from '@lictor/base';
 import type { SocketKeeper } from '@lictor/proxy/internal';
 import { type PredecessorMessage, type ServingIds, SUCCESSOR_VARIABLE, type SuccessorMessage } from './messages.ts';
 

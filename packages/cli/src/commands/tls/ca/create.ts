@@ -1,6 +1,5 @@
-import { generatePrivateKey, PkiError } from '@lictor/pki';
-import { buildAgentCa, createSerial } from '@lictor/pki/internal';
-import { systemClock, systemRandom } from '@lictor/protocol/system';
+import { systemClock, systemRandom } from '@lictor/base/system';
+import { buildAgentCa, createSerial, generatePrivateKey, PkiError } from '@lictor/pki/internal';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
 import { EXIT } from '../../../framework/exit-codes.ts';
 import { booleanFlag, integerFlag, listFlag, stringFlag } from '../../../framework/flag-types.ts';

@@ -1,7 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { parseCertificate, parsePrivateKey, PkiError, type Signer } from '@lictor/pki';
-import { permitsDnsName, permittedDomainsOf, publicKeyOf } from '@lictor/pki/internal';
+import {
+  parseCertificate,
+  parsePrivateKey,
+  permitsDnsName,
+  permittedDomainsOf,
+  PkiError,
+  publicKeyOf,
+  type Signer,
+} from '@lictor/pki/internal';
 import { readCertificates, readPrivateKey } from '@lictor/pki/tls';
 import { CommandFailure, describeError } from '../../../framework/command.ts';
 import type { Io } from '../../../framework/io.ts';

@@ -1,5 +1,13 @@
-import { type CallOptions, decode, Secret } from '@lictor/protocol';
-import { aclPolicy, aclRole, aclTokenRequest, ANONYMOUS_ACCESSOR_ID, type ReadMethod } from '@lictor/protocol/internal';
+import {
+  aclPolicy,
+  aclRole,
+  aclTokenRequest,
+  ANONYMOUS_ACCESSOR_ID,
+  type CallOptions,
+  decode,
+  type ReadMethod,
+  Secret,
+} from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DEFAULT_ACL_CONFIG, type ServerAclConfig } from '../../../acl/config.ts';
 import { registration } from '../../../testing/endpoints.ts';

@@ -1,13 +1,19 @@
-import type { Authorizer } from '@lictor/mesh';
-import { Authorizers, explainAccess, leastPolicy, requireAccess, type ResolvedAuthorizer, tokenNotFound } from '@lictor/mesh/internal';
-import { type AclLearning, type AclObservation, LictorError, type ResolvedToken } from '@lictor/protocol';
-import { assert } from '@lictor/protocol/internal';
+import {
+  type Authorizer,
+  Authorizers,
+  explainAccess,
+  leastPolicy,
+  requireAccess,
+  type ResolvedAuthorizer,
+  tokenNotFound,
+} from '@lictor/mesh/internal';
+import { type AclLearning, type AclObservation, assert, LictorError, type ResolvedToken } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { learningModeOf, resolveStoredToken } from '../../../acl/token-rules.ts';
 import { ACL_LEARNING_SET, ACL_OBSERVE, extendedRecord, type ObserveBody } from '../../../fsm/commands/acl-learning.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
-import { aclTokensTable } from '../../../state/tables/acl.ts';
 import { aclObservationsTable, type ObservationRecord } from '../../../state/tables/acl-learning.ts';
+import { aclTokensTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoints } from '../../types.ts';

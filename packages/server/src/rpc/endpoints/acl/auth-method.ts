@@ -1,6 +1,5 @@
 import { requireAccess, unobserved } from '@lictor/mesh/internal';
-import { type AclAuthMethod, formatDuration, LictorError } from '@lictor/protocol';
-import { MIN_TOKEN_TTL_MS } from '@lictor/protocol/internal';
+import { type AclAuthMethod, formatDuration, LictorError, MIN_TOKEN_TTL_MS } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { hideSecrets, restoreSecrets } from '../../../auth-methods/secrets.ts';
 import { refuse, refuseWithin } from '../../../auth-methods/verifier.ts';

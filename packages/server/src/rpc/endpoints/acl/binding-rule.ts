@@ -1,5 +1,5 @@
-import { type AclBindingRule, LictorError, randomUuid } from '@lictor/protocol';
-import type { WriteReply } from '@lictor/protocol/internal';
+import { randomUuid } from '@lictor/base';
+import { type AclBindingRule, LictorError, type WriteReply } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { refuse } from '../../../auth-methods/verifier.ts';
 import type { VerifierOf } from '../../../auth-methods/verifiers.ts';

@@ -1,6 +1,5 @@
-import { compileFilter, type Filter } from '@lictor/mesh';
-import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
-import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol';
+import { compileFilter, type Filter, isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
+import type { AclBindingRule, AclGrants, AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol/internal';
 import { refuse, type VerifiedIdentity, type Verifier } from '../../../auth-methods/verifier.ts';
 import { accountKey, aclBindingRulesTable, aclPoliciesTable, aclRolesTable } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';

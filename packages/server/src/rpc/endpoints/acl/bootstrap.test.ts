@@ -1,8 +1,8 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NO_TOKEN } from '@lictor/protocol';
-import { systemRandom } from '@lictor/protocol/system';
+import { systemRandom } from '@lictor/base/system';
+import { NO_TOKEN } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ServerConfig } from '../../../config.ts';
 import { FEATURE_LEVEL_RAISE } from '../../../fsm/commands/feature-level.ts';

@@ -1,6 +1,6 @@
 import { aclsDisabled } from '@lictor/mesh/internal';
-import { type AclToken, LictorError } from '@lictor/protocol';
-import type { SnapshotFiles } from '@lictor/raft';
+import { type AclToken, LictorError } from '@lictor/protocol/internal';
+import type { SnapshotFiles } from '@lictor/raft/internal';
 import { managementTokenRow } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { presentToken } from '../../../acl/links.ts';

@@ -1,5 +1,4 @@
-import { schema } from '@lictor/protocol';
-import { aclImportRequest, ANONYMOUS_ACCESSOR_ID, GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
+import { aclImportRequest, ANONYMOUS_ACCESSOR_ID, GLOBAL_MANAGEMENT_POLICY_ID, schema } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { aclCaller, MANAGEMENT_SECRET, TEST_ACL_CONFIG } from '../../../testing/acl.ts';
 import { createTestServer, type TestServer } from '../../../testing/server.ts';

@@ -1,4 +1,4 @@
-import { LictorError } from '@lictor/protocol';
+import { LictorError } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { rejected } from '../../../acl/rows.ts';

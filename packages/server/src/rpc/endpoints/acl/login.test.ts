@@ -1,5 +1,4 @@
-import { decode, Secret } from '@lictor/protocol';
-import { aclAuthMethod, aclBindingRule, aclPolicy, aclRole } from '@lictor/protocol/internal';
+import { aclAuthMethod, aclBindingRule, aclPolicy, aclRole, decode, Secret } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { DEFAULT_ACL_CONFIG } from '../../../acl/config.ts';
 import { startKubernetes } from '../../../auth-methods/testing/kubernetes.ts';

@@ -1,5 +1,5 @@
 import { tokenNotFound } from '@lictor/mesh/internal';
-import { type AclAuthMethod, type AclLoginRequest, type AclTokenRequest, LictorError } from '@lictor/protocol';
+import { type AclAuthMethod, type AclLoginRequest, type AclTokenRequest, LictorError } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { createToken } from '../../../acl/token-writer.ts';

@@ -1,5 +1,6 @@
+import { randomUuid } from '@lictor/base';
 import { parsePolicy, policyNameFault } from '@lictor/mesh/internal';
-import { type AclPolicy, InputError, LictorError, randomUuid } from '@lictor/protocol';
+import { type AclPolicy, InputError, LictorError } from '@lictor/protocol/internal';
 import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked } from '../../../acl/links.ts';

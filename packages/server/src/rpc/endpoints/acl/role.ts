@@ -1,5 +1,6 @@
+import { randomUuid } from '@lictor/base';
 import { roleNameFault } from '@lictor/mesh/internal';
-import { type AclRole, LictorError, randomUuid } from '@lictor/protocol';
+import { type AclRole, LictorError } from '@lictor/protocol/internal';
 import { normalizeGrants } from '../../../acl/grants.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked, linksTo, presentRole } from '../../../acl/links.ts';

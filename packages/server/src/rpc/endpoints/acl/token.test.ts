@@ -1,5 +1,4 @@
-import { Secret } from '@lictor/protocol';
-import { ANONYMOUS_ACCESSOR_ID } from '@lictor/protocol/internal';
+import { ANONYMOUS_ACCESSOR_ID, Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { aclTokensTable } from '../../../state/tables/acl.ts';

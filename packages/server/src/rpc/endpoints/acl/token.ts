@@ -1,7 +1,13 @@
-import type { Authorizer } from '@lictor/mesh';
-import { syntheticPolicies, type SyntheticPolicy, unobserved } from '@lictor/mesh/internal';
-import { type AclPolicy, type AclToken, type AclTokenExpansion, type Clock, LictorError } from '@lictor/protocol';
-import { type AclTokenFilter, ANONYMOUS_ACCESSOR_ID } from '@lictor/protocol/internal';
+import type { Clock } from '@lictor/base';
+import { type Authorizer, syntheticPolicies, type SyntheticPolicy, unobserved } from '@lictor/mesh/internal';
+import {
+  type AclPolicy,
+  type AclToken,
+  type AclTokenExpansion,
+  type AclTokenFilter,
+  ANONYMOUS_ACCESSOR_ID,
+  LictorError,
+} from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { followLinks, linksTo, presentRole, presentToken } from '../../../acl/links.ts';

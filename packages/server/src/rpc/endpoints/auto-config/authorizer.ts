@@ -1,7 +1,5 @@
-import { compileFilter, type Filter } from '@lictor/mesh';
-import { isHostLikeName } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
-import { aclAuthMethod } from '@lictor/protocol/internal';
+import { compileFilter, type Filter, isHostLikeName } from '@lictor/mesh/internal';
+import { aclAuthMethod, LictorError } from '@lictor/protocol/internal';
 import { refuseWithin, type Verifier } from '../../../auth-methods/verifier.ts';
 import type { VerifierOf } from '../../../auth-methods/verifiers.ts';
 import { interpolate, within } from '../acl/interpolate.ts';

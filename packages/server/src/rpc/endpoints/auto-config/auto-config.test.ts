@@ -1,5 +1,5 @@
-import { createCsr, generatePrivateKey, parseCertificate, parseSpiffeId } from '@lictor/pki';
-import { FakeClock } from '@lictor/protocol/testing';
+import { FakeClock } from '@lictor/base/testing';
+import { createCsr, generatePrivateKey, parseCertificate, parseSpiffeId } from '@lictor/pki/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { JwtSigner, OpenIdProvider } from '../../../auth-methods/testing/openid.ts';
 import type { ServerConfig } from '../../../config.ts';

@@ -1,6 +1,5 @@
 import { allowAll } from '@lictor/mesh/internal';
-import { LictorError } from '@lictor/protocol';
-import type { AutoConfigReply } from '@lictor/protocol/internal';
+import { type AutoConfigReply, LictorError } from '@lictor/protocol/internal';
 import type { AclLeader } from '../../../acl/leader.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoint, WriteEndpoints } from '../../types.ts';
 import { type AutoEncryptServices, requireAgents, requireDatacenter, toSignedAgentCert } from '../auto-encrypt.ts';

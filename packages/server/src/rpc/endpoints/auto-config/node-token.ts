@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { formatUuid } from '@lictor/base';
-import { type AclToken, LictorError } from '@lictor/protocol';
+import { type AclToken, LictorError } from '@lictor/protocol/internal';
 import { createNodeToken } from '../../../acl/token-writer.ts';
 import { hasFeature } from '../../../fsm/features.ts';
 import { aclTokensTable } from '../../../state/tables/acl.ts';

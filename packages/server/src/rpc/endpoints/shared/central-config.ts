@@ -1,6 +1,5 @@
 import { mergeServiceConfig, type ResolveInput, resolveServiceConfig, upstreamKey } from '@lictor/mesh/internal';
-import type { NodeService } from '@lictor/protocol';
-import type { ResolvedServiceConfig } from '@lictor/protocol/internal';
+import type { NodeService, ResolvedServiceConfig } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../../../fsm/config-entries/write.ts';
 import type { StateReader } from '../../../state/types.ts';
 

@@ -1,6 +1,8 @@
-import { compileFilter, FilterError, type FilterType } from '@lictor/mesh';
 import {
   checkServiceNodeFilterType,
+  compileFilter,
+  FilterError,
+  type FilterType,
   healthCheckFilterType,
   intentionFilterType,
   nodeFilterType,
@@ -16,9 +18,10 @@ import {
   type Intention,
   LictorError,
   type Node,
+  type NodeInfo,
   type NodeService,
-} from '@lictor/protocol';
-import type { NodeInfo, ServiceInstance } from '@lictor/protocol/internal';
+  type ServiceInstance,
+} from '@lictor/protocol/internal';
 
 /** Whether a row matches the filter expression. Without an expression, all rows match. */
 type Predicate<Row> = (row: Row) => boolean;

@@ -1,5 +1,5 @@
 import { findServiceProblems, isAnyAddress, joinProblems } from '@lictor/mesh/internal';
-import { LictorError, type NodeService } from '@lictor/protocol';
+import { LictorError, type NodeService } from '@lictor/protocol/internal';
 
 /**
  * Validates a node for every kind of write, in Consul's order and with its messages.

@@ -1,6 +1,5 @@
-import type { WriteMethod } from '@lictor/protocol/internal';
+import { LictorError, type WriteMethod } from '@lictor/protocol/internal';
 import type { WriteContext, WriteEndpoint } from '../../types.ts';
-import { LictorError } from '@lictor/protocol';
 
 /** Records how long `run` takes, in ms, whether it succeeds or fails. */
 export async function measure<Value>(context: WriteContext, name: string, run: () => Promise<Value>): Promise<Value> {

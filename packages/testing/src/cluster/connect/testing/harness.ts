@@ -1,11 +1,10 @@
-import type { EventEmitter } from 'node:events';
-import { once } from 'node:events';
+import { type EventEmitter, once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { onTestFinished } from 'vitest';
-import { type Logger, silentLogger } from '@lictor/protocol';
+import { type Logger, silentLogger } from '@lictor/base';
 import { createClient } from '@lictor/sdk';
 import { join, type Mesh } from '@lictor/sdk/connect';
+import { onTestFinished } from 'vitest';
 import { READ_NODES, startAclCluster } from '../../acl/testing/harness.ts';
 import type { ClusterOptions, LocalCluster } from '../../start-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { doneWithin, messageOf } from '@lictor/base';
-import type { Authorizer } from '@lictor/mesh';
 import {
   allowAll,
+  type Authorizer,
   Authorizers,
   type Fact,
   factOf,
@@ -12,8 +12,16 @@ import {
   requireAccess,
   requireAccessBelow,
 } from '@lictor/mesh/internal';
-import { parseCertificate } from '@lictor/pki';
-import { type Consistency, formatDuration, LictorError, type RpcMethod, type RpcRequest, type RpcValue } from '@lictor/protocol';
+import { parseCertificate } from '@lictor/pki/internal';
+import {
+  type Consistency,
+  formatDuration,
+  LictorError,
+  type RpcMethod,
+  type RpcRequest,
+  type RpcValue,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../../deps.ts';
 import type { ApiRequest } from '../../../request/api-request.ts';
 import { confirmToken } from '../../../routing/authorize.ts';
@@ -90,7 +98,7 @@ class ServerReads {
         ? call('default').catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : call('stale')))
         : call('stale'));
     } catch (error) {
-      if (!messageOf(error).includes('unknown RPC method')) throw error;
+      if (!(error instanceof UnknownMethodError)) throw error;
       throw new LictorError('rejected', 'the server that answers runs an earlier version, which lacks this check', { cause: error });
     }
   }
