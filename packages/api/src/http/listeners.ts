@@ -1,8 +1,8 @@
 import { createServer as createHttpServer, type RequestListener, type Server as HttpServer, type ServerOptions } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { Logger } from '@lictor/base';
+import { plainSocketOf } from '@lictor/base/system';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config/internal';
 import { secureContextOptions } from '@lictor/pki/tls';
 import type { HttpsIdentity } from '../contracts/index.ts';
@@ -90,9 +90,8 @@ function createTls(config: () => RuntimeConfig, onRequest: RequestListener, cert
 }
 
 /** Tells a client that speaks plain HTTP why it gets no answer, as Go's server does. */
-function answerPlainRequest(socket: TLSSocket & { readonly _parent?: Socket }): void {
-  // Node has no documented access to the underlying TCP socket. Should this field go away, the connection closes without the message.
-  const plain = socket._parent;
+function answerPlainRequest(socket: TLSSocket): void {
+  const plain = plainSocketOf(socket);
   plain?.on('error', () => undefined);
   plain?.end('HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n');
   socket.destroy();

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { descriptorOf } from './node-internals/handles.ts';
 
 const MIN_RESERVE = 24;
 const MAX_RESERVE = 512;
@@ -8,12 +9,6 @@ const REREAD_MS = 1000;
 
 let limit = Infinity;
 let readAtMs = -Infinity;
-
-/** Returns the file descriptor of a socket, or -1 when it has none. Node has no documented way to it. */
-export function descriptorOf(socket: Socket): number {
-  const handle: { readonly fd?: number } | null | undefined = Reflect.get(socket, '_handle');
-  return handle?.fd ?? -1;
-}
 
 /**
  * Whether an accepted socket has one of the last descriptors, which the process keeps for its files and for its connections to other servers.

@@ -1,6 +1,6 @@
 /// <reference types="node" preserve="true" />
 /** The production implementations of the ports. The core packages use the real clock and random source nowhere else. */
-export { acceptInBatches } from './accept-in-batches.ts';
+export { acceptInBatches } from './node-internals/accept-in-batches.ts';
 export { writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
 export { takesReservedDescriptor } from './descriptors.ts';
@@ -9,14 +9,15 @@ export { killGroup } from './kill-group.ts';
 export { loadDropPageCache, loadMallocTrim } from './libc.ts';
 export { LISTEN_BACKLOG, listenTarget } from './listen-target.ts';
 export { malformedAnswerText, refusedAnswerBytes } from './malformed-answer.ts';
+export { bindToAsyncContext, listenerHandleOf, plainSocketOf, type ReadHandle, readInto, stopBlocking } from './node-internals/handles.ts';
 export { loadOriginalDestination, type OriginalDestination, type ReadOriginalDestination } from './original-destination.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './profiles.ts';
 export { outputOf } from './program-output.ts';
 export { systemRandom } from './random.ts';
 export { readAnswer } from './read-answer.ts';
-export { type Page, servePages, Unavailable } from './serve-pages.ts';
-export { attachSocket, canMoveSockets, type DetachedSocket, detachSocket, isMovable } from './threads/move-socket.ts';
+export { createPageServer, type Page, type PageReply, type PageRequest, servePages, Unavailable } from './serve-pages.ts';
+export { attachSocket, canMoveSockets, type DetachedSocket, detachSocket, isMovable } from './node-internals/move-socket.ts';
 export { systemThreads, type ThreadData } from './threads/system-threads.ts';
 export { hasThreadEnded, ownThreadId } from './threads/thread-id.ts';
 export { THREAD_CALM_MS, THREAD_RESTART_MS, THREAD_SAMPLE_MS, ThreadPool, type ThreadWork } from './threads/thread-pool.ts';

@@ -1,6 +1,6 @@
 import { isIPv4, type Socket, SocketAddress } from 'node:net';
 import { lazyValue } from '../lazy-value.ts';
-import { descriptorOf } from './descriptors.ts';
+import { descriptorOf } from './node-internals/handles.ts';
 import { type Libc, loadLibc } from './libc.ts';
 
 /** The address that a client has dialled. */

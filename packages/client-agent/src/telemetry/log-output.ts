@@ -1,6 +1,6 @@
 import { fstatSync, write } from 'node:fs';
-import type { WriteStream as TerminalStream } from 'node:tty';
 import { type Clock, messageOf } from '@lictor/base';
+import { stopBlocking } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { LineQueue, type LossListener, MAX_WAITING_BYTES } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
@@ -69,15 +69,6 @@ function writeOnce(fileDescriptor: number, bytes: Uint8Array): Promise<number> {
   return new Promise((resolve, reject) => {
     write(fileDescriptor, bytes, (error, count) => (error === null ? resolve(count) : reject(error)));
   });
-}
-
-/**
- * Makes writes to a terminal asynchronous: Node's synchronous writes would stop the whole process with the terminal. Node has no public
- * option for that.
- */
-function stopBlocking(stream: TerminalStream): void {
-  const { _handle: handle } = stream as TerminalStream & { readonly _handle?: { setBlocking?(isBlocking: boolean): number } };
-  handle?.setBlocking?.(false);
 }
 
 /** Creates the configured log: standard output, and optionally a file and syslog. Each reports the failures of the others. */

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import type { Server } from 'node:https';
 import { type Clock, doneWithin, type HostPort, type Logger, messageOf, sleep } from '@lictor/base';
-import { readAnswer } from '@lictor/base/system';
+import { createPageServer, type PageReply, type PageRequest, readAnswer } from '@lictor/base/system';
 import type { KeyPair } from '../certificates/authority.ts';
 import type { AdmissionHandler } from '../common/admission.ts';
 import { answerReview, parseReview } from './review.ts';
@@ -21,11 +20,6 @@ export interface WebhookRoutes {
   findObstacle(): string | undefined;
 }
 
-interface Reply {
-  readonly status: number;
-  readonly body: object | string;
-}
-
 /** The HTTPS server that the API server calls. It completes no handshake before it has a certificate. */
 export class WebhookServer {
   readonly #routes: WebhookRoutes;
@@ -38,9 +32,8 @@ export class WebhookServer {
     this.#routes = routes;
     this.#clock = clock;
     this.#logger = logger;
-    const limits = { handshakeTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS, requestTimeout: REQUEST_TIMEOUT_MS };
-    this.#server = createServer(limits, (request, response) => void this.#serve(request, response));
-    this.#server.maxConnections = MAX_CONNECTIONS;
+    const options = { maxConnections: MAX_CONNECTIONS, timeoutMs: REQUEST_TIMEOUT_MS, tls: {} };
+    this.#server = createPageServer((request) => this.#serve(request), options);
   }
 
   /** An empty host means all addresses of both families. @throws Error when the address is taken */
@@ -61,22 +54,20 @@ export class WebhookServer {
     this.#server.closeAllConnections();
   }
 
-  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { status, body } = await this.#reply(request).catch((error: unknown) => ({ status: 400, body: messageOf(error) }));
-    const [type, text] = typeof body === 'string' ? ['text/plain', `${body}\n`] : ['application/json', JSON.stringify(body)];
+  async #serve(request: PageRequest): Promise<PageReply> {
+    const [status, body, headers] = await this.#reply(request).catch((error: unknown): PageReply => [400, `${messageOf(error)}\n`]);
     // The API server does not repeat a request that meets the closing of an idle connection, so no connection is ever left idle.
-    response.writeHead(status, { 'content-type': type, connection: 'close' }).end(text);
+    return [status, body, { ...headers, connection: 'close' }];
   }
 
-  async #reply(request: IncomingMessage): Promise<Reply> {
-    const [path = ''] = (request.url ?? '').split('?', 1);
-    if (request.method === 'GET' && path === '/ready') {
+  async #reply({ message, path }: PageRequest): Promise<PageReply> {
+    if (message.method === 'GET' && path === '/ready') {
       const obstacle = this.#isStopping ? 'the controller is stopping' : this.#routes.findObstacle();
-      return obstacle === undefined ? { status: 200, body: 'ready' } : { status: 503, body: obstacle };
+      return obstacle === undefined ? [200, 'ready\n'] : [503, `${obstacle}\n`];
     }
-    const handler = request.method === 'POST' && path.startsWith('/') ? this.#routes.handlers[path] : undefined;
-    if (handler === undefined) return { status: 404, body: 'no webhook has this method and path' };
-    const review = parseReview((await readAnswer(request, MAX_REVIEW_BYTES, 'the review')).toString());
-    return { status: 200, body: await answerReview(review, handler, this.#logger) };
+    const handler = message.method === 'POST' && path.startsWith('/') ? this.#routes.handlers[path] : undefined;
+    if (handler === undefined) return [404, 'no webhook has this method and path\n'];
+    const review = parseReview((await readAnswer(message, MAX_REVIEW_BYTES, 'the review')).toString());
+    return [200, JSON.stringify(await answerReview(review, handler, this.#logger)), { 'content-type': 'application/json' }];
   }
 }

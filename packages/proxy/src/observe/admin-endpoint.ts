@@ -1,20 +1,19 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Server } from 'node:http';
 import { type AddressInfo, Server as NetServer, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
 import { type Clock, doneWithin, joinHostPort, type Logger, messageOf, splitHostPort } from '@lictor/base';
-import { SliceQueue } from '@lictor/base/system';
+import { createPageServer, type PageReply, type PageRequest, SliceQueue } from '@lictor/base/system';
 import { type Metric, prometheusHeader, prometheusSample } from '@lictor/base/telemetry';
 import { parsePort } from '../config/upstream-flag.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
 import { type ObservedService, proxyState, proxyStatus } from './status.ts';
 
-const REQUEST_TIMEOUT_MS = 5000;
 const IDLE_TIMEOUT_MS = 30_000;
 /** How long an endpoint that has left its socket to another process waits for the next request of its open connections. */
 const LAST_REQUESTS_MS = 1000;
 const MAX_CONNECTIONS = 64;
+const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 const METRICS_PART_LENGTH = 64 * 1024;
-const NO_SUCH_PROXY = 'this process serves no proxy with this ID';
+const NO_SUCH_PROXY: PageReply = [404, 'this process serves no proxy with this ID\n'];
 
 /**
  * What an admin endpoint shows. `proxyId` is the request's parameter `proxy`, or empty. The result is undefined when it names no proxy of
@@ -55,9 +54,7 @@ export class AdminEndpoint {
   constructor(view: AdminView, deps: AdminEndpointDeps) {
     this.#view = view;
     this.#deps = deps;
-    const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS };
-    this.#server = createServer(limits, (request, response) => this.#respond(request, response));
-    this.#server.maxConnections = MAX_CONNECTIONS;
+    this.#server = createPageServer((request) => this.#respond(request), { maxConnections: MAX_CONNECTIONS });
     this.#server.timeout = IDLE_TIMEOUT_MS;
   }
 
@@ -88,36 +85,27 @@ export class AdminEndpoint {
     logger.info('Starting listener', { listener: 'admin', bind_addr: joinHostPort(address, port) });
   }
 
-  #respond({ method, url = '', socket }: IncomingMessage, response: ServerResponse): void {
-    const [path, query] = url.split('?', 2);
-    const proxyId = new URLSearchParams(query).get('proxy') ?? '';
-    const reply = (status: number, text: string, type = 'text/plain'): void =>
-      void response.writeHead(status, { 'content-type': type }).end(`${text}\n`);
+  async #respond({ message: { method, url = '', socket }, path, query }: PageRequest): Promise<PageReply> {
+    const proxyId = query.get('proxy') ?? '';
     // The client's new connection reaches the process that serves now.
-    if (this.#handedOver !== undefined && /^\/\w/.test(url))
-      return void response.writeHead(307, { location: url, connection: 'close' }).end();
+    if (this.#handedOver !== undefined && /^\/\w/.test(url)) return [307, '', { location: url, connection: 'close' }];
     switch (method === 'GET' || method === 'HEAD' ? path : undefined) {
       case '/metrics':
       case '/stats/prometheus':
-        response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
-        return void pipeline(this.#metricsText(), response, () => undefined);
+        return [200, prometheusText(await this.#view.metrics(), this.#deps.clock), { 'content-type': METRICS_TYPE }];
       case '/ready': {
         const state = this.#view.state(proxyId);
-        return state === undefined ? reply(404, NO_SUCH_PROXY) : reply(state === 'ready' ? 200 : 503, state);
+        return state === undefined ? NO_SUCH_PROXY : [state === 'ready' ? 200 : 503, `${state}\n`];
       }
       case '/status': {
         // The endpoint may be open to the network for Prometheus, but the status lists plaintext callers and must stay local.
-        if (!isLocal(socket)) return reply(403, "the status is only shown on the proxy's own machine");
+        if (!isLocal(socket)) return [403, "the status is only shown on the proxy's own machine\n"];
         const status = this.#view.status(proxyId);
-        return status === undefined ? reply(404, NO_SUCH_PROXY) : reply(200, JSON.stringify(status), 'application/json');
+        return status === undefined ? NO_SUCH_PROXY : [200, `${JSON.stringify(status)}\n`, { 'content-type': 'application/json' }];
       }
       default:
-        return reply(404, 'this endpoint serves GET /metrics, /ready and /status');
+        return [404, 'this endpoint serves GET /metrics, /ready and /status\n'];
     }
-  }
-
-  async *#metricsText(): AsyncGenerator<string> {
-    yield* prometheusText(await this.#view.metrics(), this.#deps.clock);
   }
 }
 

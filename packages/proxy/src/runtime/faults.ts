@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Server, Socket } from 'node:net';
+import { bindToAsyncContext } from '@lictor/base/system';
 import type { ListeningSockets } from '../sockets/listening-sockets.ts';
 
 // These functions trace an uncaught error to the proxy whose code threw it, so that it ends one proxy and not the process.
@@ -36,18 +36,10 @@ export function containedSockets(sockets: ListeningSockets): ListeningSockets {
   return {
     ...sockets,
     listen: async (server, address, logger) => {
-      server.off('connection', adopt).prependListener('connection', adopt);
+      // Node creates an accepted socket, and one that a predecessor has sent, outside of any store.
+      server.off('connection', bindToAsyncContext).prependListener('connection', bindToAsyncContext);
       await sockets.listen(server, address, logger);
-      adopt(server);
+      bindToAsyncContext(server);
     },
   };
-}
-
-/**
- * Node creates an accepted socket, and one that a predecessor has sent, outside of any store. `asyncReset` binds its handle to the present one, as Node's HTTP agent does for a
- * reused socket. On a Node version without it, the errors of such a socket have no owner.
- */
-function adopt(socket: Server | Socket): void {
-  const handle: { asyncReset?(resource: object): void } | null | undefined = Reflect.get(socket, '_handle');
-  handle?.asyncReset?.(handle);
 }

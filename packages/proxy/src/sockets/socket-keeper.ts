@@ -1,5 +1,6 @@
 import type { Server } from 'node:net';
 import { joinHostPort, type Logger } from '@lictor/base';
+import { listenerHandleOf } from '@lictor/base/system';
 import { listen, type ListenAddress, listenOnHandle } from '@lictor/traffic/internal';
 import type { ListeningSockets } from './listening-sockets.ts';
 import { listenAtLink, removerOf } from './socket-file.ts';
@@ -37,7 +38,7 @@ export class SocketKeeper {
    */
   handleOf(key: string): object | undefined {
     const server = this.#servers.get(key);
-    return server?.listening === true ? Reflect.get(server, '_handle') : undefined;
+    return server?.listening === true ? listenerHandleOf(server) : undefined;
   }
 
   /** The predecessor has stopped accepting connections, or has ended. */

@@ -1,7 +1,8 @@
+import type { ReadHandle } from '@lictor/base/system';
 import { describe, expect, it } from 'vitest';
-import { BYTES_PER_READ, type PacedHandle, READS_PER_TURN, ReadPacer } from './read-pacer.ts';
+import { BYTES_PER_READ, ReadPacer, READS_PER_TURN } from './read-pacer.ts';
 
-class FakeHandle implements PacedHandle {
+class FakeHandle implements ReadHandle {
   reading = true;
   isStarted = true;
   reads = 0;

@@ -1,12 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-
-/** The part of a socket's handle that switches reading on and off without the knowledge of its stream. */
-export interface PacedHandle {
-  /** Whether the stream wants to read. It is false while the stream is paused for backpressure. */
-  readonly reading?: boolean;
-  readStart(): unknown;
-  readStop(): unknown;
-}
+import type { ReadHandle } from '@lictor/base/system';
 
 /** The reads that one service may have in a turn. Each costs some tens of microseconds. */
 export const READS_PER_TURN = 16;
@@ -26,7 +19,7 @@ const pacers = new AsyncLocalStorage<ReadPacer>();
 export class ReadPacer {
   readonly #atEndOfTurn: (callback: () => void) => void;
   /** The stopped sockets in the order of their arrival, each with the cost of its last reads, which predicts that of its next. */
-  readonly #waiting = new Map<PacedHandle, number>();
+  readonly #waiting = new Map<ReadHandle, number>();
   #spent = 0;
   #isScheduled = false;
 
@@ -45,7 +38,7 @@ export class ReadPacer {
   }
 
   /** Counts a chunk that a socket has delivered. */
-  charge(handle: PacedHandle, bytes: number): void {
+  charge(handle: ReadHandle, bytes: number): void {
     const cost = 1 + bytes / BYTES_PER_READ;
     this.#spent += cost;
     this.#schedule();

@@ -1,6 +1,6 @@
 import { availableParallelism, cpus } from 'node:os';
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
-import { canMoveSockets } from './move-socket.ts';
+import { canMoveSockets } from '../node-internals/move-socket.ts';
 import type { Thread, ThreadCount, Threads } from './threads.ts';
 
 const MAX_THREADS = 64;

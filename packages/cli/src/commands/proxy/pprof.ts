@@ -1,10 +1,8 @@
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type Clock, joinHostPort, type Logger, messageOf, parseHostPort, type Timer } from '@lictor/base';
-import { PROFILE_NAMES, ProfileError, takeProfile } from '@lictor/base/system';
+import { createPageServer, type PageReply, type PageRequest, PROFILE_NAMES, ProfileError, takeProfile } from '@lictor/base/system';
 
 const PREFIX = '/debug/pprof/';
 const RETRY_MS = 1000;
-const REQUEST_TIMEOUT_MS = 5000;
 const MAX_CONNECTIONS = 16;
 
 /**
@@ -19,9 +17,7 @@ export function serveProfiles(address: string, { clock, logger }: { readonly clo
     return () => undefined;
   }
   const target = { host: parsed.host || '127.0.0.1', port: parsed.port };
-  const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS };
-  const server = createServer(limits, (request, response) => void respond(request, response, clock));
-  server.maxConnections = MAX_CONNECTIONS;
+  const server = createPageServer((request) => respond(request, clock), { maxConnections: MAX_CONNECTIONS });
   let retry: Timer | undefined;
   server.on('listening', () => logger.info('Starting listener', { listener: 'pprof', bind_addr: joinHostPort(target.host, target.port) }));
   server.on('error', (error: NodeJS.ErrnoException) => {
@@ -36,19 +32,13 @@ export function serveProfiles(address: string, { clock, logger }: { readonly clo
   };
 }
 
-async function respond({ method, url = '' }: IncomingMessage, response: ServerResponse, clock: Clock): Promise<void> {
-  const [path, query] = url.split('?', 2);
-  const fail = (status: number, text: string): void => void response.writeHead(status, { 'content-type': 'text/plain' }).end(`${text}\n`);
+async function respond({ message, path, query, signal }: PageRequest, clock: Clock): Promise<PageReply> {
   const name = PROFILE_NAMES.find((each) => path === PREFIX + each);
-  if (method !== 'GET' || name === undefined) return fail(404, `this endpoint serves GET ${PREFIX} with ${PROFILE_NAMES.join(', ')}`);
-  const closed = new AbortController();
-  response.once('close', () => closed.abort());
+  if (message.method !== 'GET' || name === undefined) return [404, `this endpoint serves GET ${PREFIX} with ${PROFILE_NAMES.join(', ')}\n`];
   try {
-    const { fileName, json } = await takeProfile(name, new URLSearchParams(query).get('seconds') ?? '', clock, closed.signal);
-    response
-      .writeHead(200, { 'content-type': 'application/octet-stream', 'content-disposition': `attachment; filename="${fileName}"` })
-      .end(json);
+    const { fileName, json } = await takeProfile(name, query.get('seconds') ?? '', clock, signal);
+    return [200, json, { 'content-type': 'application/octet-stream', 'content-disposition': `attachment; filename="${fileName}"` }];
   } catch (error) {
-    fail(error instanceof ProfileError && error.code === 'invalid-seconds' ? 400 : 500, messageOf(error));
+    return [error instanceof ProfileError && error.code === 'invalid-seconds' ? 400 : 500, `${messageOf(error)}\n`];
   }
 }

@@ -1,5 +1,6 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { Transferable } from 'node:worker_threads';
+import { findSymbol, type ReadHandle, reportMissing } from './handles.ts';
 
 declare const detached: unique symbol;
 /** A TCP connection on its way to another thread. A message that contains it must also name it in its transfer list. */
@@ -7,13 +8,13 @@ export type DetachedSocket = Transferable & { readonly [detached]: true };
 
 /** The undocumented part of a socket that holds its descriptor. The tests of this file fail when Node changes it. */
 interface WithHandle {
-  _handle: (DetachedSocket & { reading: boolean; readStop(): void }) | null;
+  _handle: (DetachedSocket & ReadHandle) | null;
 }
 
 /** True when this Node can move a TCP connection to another thread. */
 export function canMoveSockets(): boolean {
-  const isTransfer = ({ description }: symbol): boolean => description === 'messaging_transfer_symbol';
-  return process.platform !== 'win32' && Object.getOwnPropertySymbols(Socket.prototype).some(isTransfer);
+  if (process.platform === 'win32') return false;
+  return (findSymbol(Socket.prototype, 'messaging_transfer_symbol') ?? reportMissing('messaging_transfer_symbol')) !== undefined;
 }
 
 /** True for an open TCP connection without TLS that has nothing left to write, and whose peer has not ended it. */

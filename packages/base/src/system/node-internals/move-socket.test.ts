@@ -63,7 +63,3 @@ describe.runIf(canMoveSockets())('moving a socket', () => {
     expect(isMovable(accepted)).toBe(false);
   });
 });
-
-it.runIf(process.platform !== 'win32' && Number.parseInt(process.versions.node) >= 26)('the pinned Node can move sockets', () => {
-  expect(canMoveSockets()).toBe(true);
-});

@@ -1,17 +1,7 @@
 import type { Server } from 'node:net';
-import { lazyValue } from '../lazy-value.ts';
-import { loadAccept } from './libc.ts';
-
-/** The undocumented part of a server that holds its descriptor. The test of this file fails when Node changes it. */
-interface WithHandle {
-  readonly _handle: ListenerHandle | null;
-}
-
-interface ListenerHandle {
-  readonly fd: number;
-  readonly constructor: new (type: number) => { open(fd: number): number };
-  onconnection(status: number, connection: unknown): void;
-}
+import { lazyValue } from '../../lazy-value.ts';
+import { loadAccept } from '../libc.ts';
+import { listenerHandleOf } from './handles.ts';
 
 /** The type of a handle that is a connection, for TCP and for Unix sockets. */
 const CONNECTION = 0;
@@ -31,9 +21,9 @@ export function acceptInBatches(server: Server): void {
   let isAccepting = false;
   const acceptMore = (): void => {
     for (let count = 1; count < BATCH; count++) {
-      const listener = (server as unknown as WithHandle)._handle;
-      const descriptor = listener === null ? undefined : accept()(listener.fd);
-      if (listener === null || descriptor === undefined) break;
+      const listener = listenerHandleOf(server);
+      const descriptor = listener && accept()(listener.fd);
+      if (listener === undefined || descriptor === undefined) break;
       const connection = new listener.constructor(CONNECTION);
       listener.onconnection(connection.open(descriptor), connection);
     }

@@ -1,0 +1,96 @@
+import { Server, Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+
+/** The private parts of Node that Lictor uses, each with what is off without it. */
+const PARTS = {
+  fd: 'transparent mode of the built-in proxy, and the reserve of file descriptors',
+  onconnection: 'accepting connections in batches, and handing listeners to a new proxy process',
+  asyncReset: 'restarting only the failed proxy of a node proxy',
+  setBlocking: 'logging to a stopped terminal without stopping the process',
+  useUserBuffer: 'reading all sockets into one buffer',
+  kBuffer: 'reading all sockets into one buffer',
+  _parent: 'the message for a client that speaks HTTP to an HTTPS port',
+  messaging_transfer_symbol: 'worker threads',
+} as const;
+
+type Part = keyof typeof PARTS;
+
+/** The part of a socket's handle that switches reading on and off without the knowledge of its stream. */
+export interface ReadHandle {
+  /** Whether the stream wants to read. It is false while the stream is paused for backpressure. */
+  reading?: boolean;
+  readStart(): unknown;
+  readStop(): unknown;
+}
+
+/** The libuv handle below a socket, a terminal or a server. Each kind has only some of these members. */
+interface Handle extends ReadHandle {
+  readonly fd: number;
+  readonly constructor: new (type: number) => { open(fd: number): number };
+  onconnection(status: number, connection: unknown): void;
+  asyncReset(resource: object): void;
+  setBlocking(isBlocking: boolean): number;
+  useUserBuffer(buffer: Buffer): void;
+}
+
+const reported = new Set<Part>();
+/** The keys that the documented option `onread` sets. They are the same for all sockets of a process. */
+let readKeys: readonly (symbol | undefined)[] | undefined;
+
+/** Warns once for each part. This is a warning of the process, because it also concerns programs that give the SDK no logger. */
+export function reportMissing(part: Part): undefined {
+  if (!reported.has(part)) process.emitWarning(`Node.js ${process.version} lacks ${part}, so this is off: ${PARTS[part]}`, 'LictorWarning');
+  reported.add(part);
+}
+
+export function findSymbol(owner: object, description: string): symbol | undefined {
+  return Object.getOwnPropertySymbols(owner).find((symbol) => symbol.description === description);
+}
+
+/** Returns the file descriptor of a socket, or -1 when it has none. */
+export function descriptorOf(socket: Socket): number {
+  return handleWith(socket, 'fd')?.fd ?? -1;
+}
+
+/** Returns the handle of a server that listens. */
+export function listenerHandleOf(server: Server): Handle | undefined {
+  return handleWith(server, 'onconnection');
+}
+
+/** Makes later callbacks run in the present store of each `AsyncLocalStorage`, as Node's HTTP agent does for a reused socket. */
+export function bindToAsyncContext(socket: Server | Socket): void {
+  const handle = handleWith(socket, 'asyncReset');
+  handle?.asyncReset(handle);
+}
+
+/** Makes writes to a terminal asynchronous. Node's synchronous writes would stop the whole process with the terminal. */
+export function stopBlocking(terminal: Socket): void {
+  handleWith(terminal, 'setBlocking')?.setBlocking(false);
+}
+
+/** Returns the TCP socket below an accepted TLS socket. */
+export function plainSocketOf(socket: TLSSocket & { readonly _parent?: Socket | null }): Socket | undefined {
+  return socket._parent === undefined ? reportMissing('_parent') : (socket._parent ?? undefined);
+}
+
+/**
+ * Does what the option `onread` of `net.connect` does, which an accepted socket cannot be given.
+ * @returns the socket's handle, or undefined when the socket goes on emitting `data`
+ */
+export function readInto(socket: Socket, buffer: Buffer, onRead: (bytes: number) => boolean): ReadHandle | undefined {
+  const handle = handleWith(socket, 'useUserBuffer');
+  if (handle === undefined) return undefined;
+  const [bufferKey, callbackKey] = (readKeys ??= [findSymbol(socket, 'kBuffer'), findSymbol(socket, 'kBufferCb')]);
+  if (bufferKey === undefined || callbackKey === undefined) return reportMissing('kBuffer');
+  Reflect.set(socket, bufferKey, buffer);
+  Reflect.set(socket, callbackKey, onRead);
+  handle.useUserBuffer(buffer);
+  return handle;
+}
+
+function handleWith(owner: object, part: Part & keyof Handle): Handle | undefined {
+  const handle = Reflect.get(owner, '_handle') as Partial<Handle> | null | undefined;
+  if (handle?.[part] !== undefined) return handle as Handle;
+  // A closed socket has the handle null, and a stream that only imitates a socket has none.
+  return handle !== null && (owner instanceof Socket || owner instanceof Server) ? reportMissing(part) : undefined;
+}
