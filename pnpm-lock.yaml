@@ -105,6 +105,9 @@ importers:
       '@lictor/server':
         specifier: workspace:*
         version: link:../server
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../telemetry
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds
@@ -201,6 +204,9 @@ importers:
       '@lictor/dataplane':
         specifier: workspace:*
         version: link:../dataplane
+      '@lictor/dev':
+        specifier: workspace:*
+        version: link:../dev
       '@lictor/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -210,6 +216,9 @@ importers:
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
+      '@lictor/migrate':
+        specifier: workspace:*
+        version: link:../migrate
       '@lictor/pki':
         specifier: workspace:*
         version: link:../pki
@@ -225,6 +234,9 @@ importers:
       '@lictor/server':
         specifier: workspace:*
         version: link:../server
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../telemetry
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds
@@ -278,6 +290,9 @@ importers:
       '@lictor/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../telemetry
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -386,9 +401,45 @@ importers:
       '@lictor/proxy':
         specifier: workspace:*
         version: link:../proxy
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../telemetry
       '@lictor/xds':
         specifier: workspace:*
         version: link:../xds
+
+  packages/dev:
+    dependencies:
+      '@lictor/agent':
+        specifier: workspace:*
+        version: link:../agent
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
+      '@lictor/client-agent':
+        specifier: workspace:*
+        version: link:../client-agent
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@lictor/proxy':
+        specifier: workspace:*
+        version: link:../proxy
+      '@lictor/sdk':
+        specifier: workspace:*
+        version: link:../sdk
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../telemetry
 
   packages/gossip:
     dependencies:
@@ -448,6 +499,24 @@ importers:
       re2js:
         specifier: 2.10.0
         version: 2.10.0
+
+  packages/migrate:
+    dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
+      '@lictor/config':
+        specifier: workspace:*
+        version: link:../config
+      '@lictor/mesh':
+        specifier: workspace:*
+        version: link:../mesh
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@lictor/sdk':
+        specifier: workspace:*
+        version: link:../sdk
 
   packages/pki:
     dependencies:
@@ -627,6 +696,15 @@ importers:
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../test-kit
+
+  packages/telemetry:
+    dependencies:
+      '@lictor/base':
+        specifier: workspace:*
+        version: link:../base
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
 
   packages/test-kit: {}
 
