@@ -6,7 +6,7 @@ export {
 export {
   /** @deprecated Lictor does not use it. `@lictor/sdk/connect` balances calls by the resolver's policy and the passive health check. */
   Balancer,
-} from './balancer/deprecated-balancer.ts';
+} from './deprecated/balancer.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type Instance,

@@ -39,4 +39,4 @@ export { SnapshotFeed, type SnapshotSource } from './runtime/snapshot-feed.ts';
 export { NOT_TLS, peekClientHello } from './tls/client-hello.ts';
 export { type IncomingConnection, MeshAcceptor } from './tls/mesh-acceptor.ts';
 export { connectionKey, type HandshakeFailure, TlsAcceptor, type TlsAcceptorDeps } from './tls/tls-acceptor.ts';
-export { applicationProtocols, readVerdict, VERDICT_PROTOCOL } from './tls/verdict.ts';
+export { applicationProtocols, readAdmission, ADMISSION_PROTOCOL } from './tls/admission-frame.ts';

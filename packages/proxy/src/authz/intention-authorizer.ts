@@ -40,14 +40,14 @@ export class IntentionAuthorizer {
   }
 
   /** Asks the agent to authorise a caller for which `decide` returned undefined. */
-  async askAgent(peer: AuthenticatedPeer, done: (verdict: Admission) => void): Promise<void> {
-    let verdict: Admission;
+  async askAgent(peer: AuthenticatedPeer, done: (admission: Admission) => void): Promise<void> {
+    let admission: Admission;
     try {
       const reply = await this.#controlPlane.authorize(this.#service, peer.uri, peer.serial);
-      verdict = { allowed: reply.authorized, reason: reply.reason };
+      admission = { allowed: reply.authorized, reason: reply.reason };
     } catch (error) {
-      verdict = { allowed: false, reason: `authz call failed: ${messageOf(error)}` };
+      admission = { allowed: false, reason: `authz call failed: ${messageOf(error)}` };
     }
-    done(verdict);
+    done(admission);
   }
 }

@@ -106,7 +106,7 @@ export class GatewayListener {
     }
     this.#connections.set(socket, undefined);
     socket.once('close', () => this.#connections.delete(socket));
-    if (sockets.handOff?.(this.#plan, socket) === true) return;
+    if (sockets.moveAccepted?.(this.#plan, socket) === true) return;
     const counters = countersOf(socket);
     stats.opened(counters);
     socket.once('close', () => stats.closed(counters));

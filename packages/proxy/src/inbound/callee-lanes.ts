@@ -1,19 +1,19 @@
 import type { TLSSocket } from 'node:tls';
 import type { AuthenticatedPeer } from '@lictor/traffic/internal';
-import { type Invitation, LISTENER_ID_BYTES, TICKET_BYTES } from '../tunnel/frame.ts';
+import { type LaneOffer, LISTENER_ID_BYTES, TICKET_BYTES } from '../tunnel/frame.ts';
 import { Lane } from '../tunnel/lane.ts';
 import { LoadGauge } from '../tunnel/load-gauge.ts';
 import type { TunnelWire } from '../tunnel/wire.ts';
 import type { InboundContext } from './context.ts';
 
 /** An open tunnel that may join a lane. */
-interface Invited {
+interface JoinableTunnel {
   readonly wire: TunnelWire;
   readonly peer: AuthenticatedPeer;
   lane: Lane | undefined;
 }
 
-export interface IssuedInvitation extends Invitation {
+export interface IssuedLaneOffer extends LaneOffer {
   /** Must be called when the tunnel has closed. */
   withdraw(): void;
 }
@@ -25,20 +25,20 @@ export interface IssuedInvitation extends Invitation {
 export class CalleeLanes {
   readonly #context: Pick<InboundContext, 'clock' | 'random'>;
   readonly #listenerId: string;
-  readonly #invited = new Map<string, Invited>();
+  readonly #byTicket = new Map<string, JoinableTunnel>();
 
   constructor(context: Pick<InboundContext, 'clock' | 'random'>) {
     this.#context = context;
     this.#listenerId = this.#randomHex(LISTENER_ID_BYTES);
   }
 
-  invite(wire: TunnelWire, peer: AuthenticatedPeer): IssuedInvitation {
+  offer(wire: TunnelWire, peer: AuthenticatedPeer): IssuedLaneOffer {
     const ticket = this.#randomHex(TICKET_BYTES);
-    const invited: Invited = { wire, peer, lane: undefined };
-    this.#invited.set(ticket, invited);
+    const tunnel: JoinableTunnel = { wire, peer, lane: undefined };
+    this.#byTicket.set(ticket, tunnel);
     const withdraw = (): void => {
-      this.#invited.delete(ticket);
-      invited.lane?.remove(wire);
+      this.#byTicket.delete(ticket);
+      tunnel.lane?.remove(wire);
     };
     return { listenerId: this.#listenerId, ticket, withdraw };
   }
@@ -47,12 +47,12 @@ export class CalleeLanes {
     const gauge = new LoadGauge(this.#context.clock, (isBusy) => isBusy || lane.clear());
     const lane: Lane = new Lane(socket, {
       onJoin: (ticket) => {
-        const invited = this.#invited.get(ticket);
-        if (invited?.peer.uri !== peer.uri) return undefined;
-        this.#invited.delete(ticket);
-        invited.lane = lane;
-        invited.wire.countIn(gauge);
-        return invited.wire;
+        const tunnel = this.#byTicket.get(ticket);
+        if (tunnel?.peer.uri !== peer.uri) return undefined;
+        this.#byTicket.delete(ticket);
+        tunnel.lane = lane;
+        tunnel.wire.countIn(gauge);
+        return tunnel.wire;
       },
       onClosed: (error) => {
         gauge.stop();

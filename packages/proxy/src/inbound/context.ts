@@ -40,7 +40,7 @@ export interface InboundContext {
   isPermissive(): boolean;
   /** Whether a connection was meant for the service or its sidecar. The firewall of a transparent proxy also redirects those for other ports. */
   isMeantForService(socket: Socket): boolean;
-  /** Whether new tunnels are invited to share a lane. */
+  /** Whether new tunnels are offered a lane. */
   allowsLanes(): boolean;
   reportPlaintextCaller(host: string): void;
 }

@@ -12,7 +12,7 @@ import {
   type MeshRuntime,
   REFUSAL,
   SocketEnd,
-  VERDICT_PROTOCOL,
+  ADMISSION_PROTOCOL,
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { allClosed } from '../sockets/all-closed.ts';
@@ -124,7 +124,7 @@ export class PublicListener {
     }
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
-    if (this.#listening?.handOff?.(this.#options, socket) === true) return;
+    if (this.#listening?.moveAccepted?.(this.#options, socket) === true) return;
     const { http } = this.#context;
     const plaintext = { silenceMs: http.isEnabled ? undefined : SILENCE_MS, accept: () => this.#servePlaintext(socket) };
     this.#acceptor.accept(socket, (connection) => this.#onConnection(connection), this.#context.isPermissive() ? plaintext : undefined);
@@ -141,12 +141,12 @@ export class PublicListener {
    * Chooses the ALPN protocol from the caller's offer, in this order:
    *
    * 1. The protocols of lanes and tunnels, which Lictor's sidecars offer.
-   * 2. The verdict protocol, which Lictor's other callers offer. An HTTP service skips it, because it authorises each request instead.
+   * 2. The admission protocol, which Lictor's other callers offer. An HTTP service skips it, because it authorises each request instead.
    * 3. The service's own HTTP version, then HTTP/1.1, then the first application protocol that the caller offers.
    */
   #chooseProtocol(offer: readonly string[]): string | undefined {
     const { http } = this.#context;
-    const preferred = [LANE_PROTOCOL, TUNNEL_PROTOCOL, ...(http.isEnabled ? [] : [VERDICT_PROTOCOL]), http.alpn, 'http/1.1'];
+    const preferred = [LANE_PROTOCOL, TUNNEL_PROTOCOL, ...(http.isEnabled ? [] : [ADMISSION_PROTOCOL]), http.alpn, 'http/1.1'];
     return preferred.find((protocol) => offer.includes(protocol)) ?? applicationProtocols(offer)[0];
   }
 
@@ -182,10 +182,10 @@ export class PublicListener {
   }
 
   /** Serves a connection that carries a single stream, as Consul's proxies, Envoy and native applications open them. */
-  #serveConnection(socket: Socket, peer: AuthenticatedPeer | undefined, verdict: Pick<IncomingConnection, 'accept' | 'refuse'>): void {
+  #serveConnection(socket: Socket, peer: AuthenticatedPeer | undefined, incoming: Pick<IncomingConnection, 'accept' | 'refuse'>): void {
     socket.pause().allowHalfOpen = true;
     const accept = (): Socket => {
-      verdict.accept();
+      incoming.accept();
       return socket;
     };
     serveInbound(
@@ -194,7 +194,7 @@ export class PublicListener {
         caller: callerOf(socket, peer),
         accept: () => (socket.destroyed ? undefined : new SocketEnd(accept())),
         acceptHttp: accept,
-        refuse: (refusal) => verdict.refuse(refusal),
+        refuse: (refusal) => incoming.refuse(refusal),
       },
       this.#context,
     );

@@ -87,18 +87,18 @@ export function serveInbound(request: InboundRequest, context: ListenerContext):
 
 function authorize(request: InboundRequest, peer: AuthenticatedPeer, context: InboundContext, report: Report): void {
   const counted = context.countStream(false);
-  context.authorize(peer, (verdict) => {
-    const tally = verdict.decision && context.meter.count(verdict.decision, 'tcp');
+  context.authorize(peer, (admission) => {
+    const tally = admission.decision && context.meter.count(admission.decision, 'tcp');
     context.rules.tapConnection?.(peer, { kind: 'open' });
-    if (!verdict.allowed) {
+    if (!admission.allowed) {
       context.stats.refused();
-      context.authzLogger.error('authz call denied', { service: context.service, reason: verdict.reason, client: peer.uri });
-      request.refuse({ code: REFUSAL.denied, reason: verdict.reason });
-      report('denied', verdict.reason);
+      context.authzLogger.error('authz call denied', { service: context.service, reason: admission.reason, client: peer.uri });
+      request.refuse({ code: REFUSAL.denied, reason: admission.reason });
+      report('denied', admission.reason);
       return;
     }
-    context.auditLog.record(verdict.decision);
-    serveAllowed(request, context, (outcome, reason, running) => report(outcome, reason, running, verdict.decision), counted, tally);
+    context.auditLog.record(admission.decision);
+    serveAllowed(request, context, (outcome, reason, running) => report(outcome, reason, running, admission.decision), counted, tally);
   });
 }
 

@@ -4,7 +4,7 @@ import { type AuthenticatedPeer, type Credentials, reauthenticate, REFUSAL } fro
 import { TunnelConnection } from '../tunnel/connection.ts';
 import { FrameError } from '../tunnel/frame.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
-import type { CalleeLanes, IssuedInvitation } from './callee-lanes.ts';
+import type { CalleeLanes, IssuedLaneOffer } from './callee-lanes.ts';
 import { EndDuplex } from './end-duplex.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 
@@ -30,20 +30,20 @@ export interface TunnelContext extends ListenerContext {
 export function serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer, context: TunnelContext, onClosed: () => void): TunnelServer {
   let idleSinceMs: number | undefined = context.clock.monotonic();
   let hasEndedStream = false;
-  let invitation: IssuedInvitation | undefined;
+  let offer: IssuedLaneOffer | undefined;
   const caller = callerOf(socket, peer);
 
   const accept = (): TunnelStream => {
-    if (invitation !== undefined || connection.isClosed || !context.allowsLanes()) return connection.accept();
-    invitation = context.lanes.invite(connection.wire, peer);
-    return connection.accept(invitation);
+    if (offer !== undefined || connection.isClosed || !context.allowsLanes()) return connection.accept();
+    offer = context.lanes.offer(connection.wire, peer);
+    return connection.accept(offer);
   };
   const onOpen = (service: string): void => {
     idleSinceMs = undefined;
     const present = context.credentials();
-    const verdict = present === undefined ? undefined : reauthenticate(peer, present, context.clock.now());
-    if (verdict === undefined || !verdict.ok) {
-      const reason = verdict?.reason ?? 'proxy has no certificate';
+    const checked = present === undefined ? undefined : reauthenticate(peer, present, context.clock.now());
+    if (checked === undefined || !checked.ok) {
+      const reason = checked?.reason ?? 'proxy has no certificate';
       context.logger.error('failed TLS verification', { error: reason, client: peer.uri });
       connection.refuse({ code: REFUSAL.stale, reason });
       return;
@@ -76,7 +76,7 @@ export function serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer, context:
       onRetire: () => undefined,
       onRefuse: (refusal) => context.logger.error('refused by caller', { error: refusal.reason, client: peer.uri }),
       onClosed: (error) => {
-        invitation?.withdraw();
+        offer?.withdraw();
         reportProtocolError(error, peer, context);
         onClosed();
       },

@@ -122,7 +122,7 @@ export class NodeProxy {
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { registrations, logger } = this.#deps;
     const all = new Map((await registrations.list(signal)).map((listed) => [listed.ID, listed]));
-    const left = this.#sortOut(all.values());
+    const left = this.#findExcluded(all.values());
     for (const [id, { listed }] of this.#served) {
       const now = all.get(id);
       const isOver = now === undefined ? await registrations.isGone(listed, signal) : left.has(id) || !isSameProxy(listed, now);
@@ -143,7 +143,7 @@ export class NodeProxy {
   }
 
   /** Returns the reasons by the IDs of the registrations that are left to other proxies, and logs the new ones. */
-  #sortOut(all: Iterable<ListedProxy>): ReadonlyMap<string, string> {
+  #findExcluded(all: Iterable<ListedProxy>): ReadonlyMap<string, string> {
     const left = new Map<string, string>();
     for (const listed of all) {
       const reason = this.#options.except && reasonToLeave(listed, this.#options.except);

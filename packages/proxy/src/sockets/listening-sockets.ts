@@ -17,9 +17,9 @@ export interface ListeningSockets {
    * Offers a connection that has just been accepted to the same listener in another thread.
    * @returns whether that serves it. The socket is then silent, and closes when the connection has
    */
-  handOff?(address: ListenerAddress, socket: Socket): boolean;
+  moveAccepted?(address: ListenerAddress, socket: Socket): boolean;
   /** Does the same with a connection that has been used, and has nothing under way. */
-  moveOn?(address: ListenerAddress, socket: Socket): boolean;
+  moveIdle?(address: ListenerAddress, socket: Socket): boolean;
 }
 
 /** The sockets of a proxy that takes no part in handovers. */

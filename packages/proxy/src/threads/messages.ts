@@ -22,7 +22,7 @@ export interface ReplicaSettings {
   readonly isContained: boolean;
 }
 
-export type ReplicaOrder =
+export type ReplicaCommand =
   | { readonly kind: 'update'; readonly config: ProxyConfig | undefined; readonly change: ProxySnapshotChange }
   | { readonly kind: 'token-refused'; readonly reason: string }
   | { readonly kind: 'serve'; readonly listener: string; readonly id: number; readonly connection: DetachedSocket }
@@ -33,12 +33,12 @@ export type ReplicaOrder =
   | { readonly kind: 'close' };
 
 /** From the main thread to a worker. `proxy` numbers the proxies of the process. */
-export type Order =
+export type WorkerCommand =
   | { readonly kind: 'start'; readonly memory: TableMemory }
   | { readonly kind: 'open'; readonly proxy: number; readonly settings: ReplicaSettings }
   /** The last batch of reports has been handled. */
   | { readonly kind: 'next' }
-  | (ReplicaOrder & { readonly proxy: number });
+  | (ReplicaCommand & { readonly proxy: number });
 
 /** The output of a replica's traffic, which the main thread writes or counts. */
 export type ReplicaOutput =
@@ -66,7 +66,7 @@ export type ReplicaEvent =
   | { readonly kind: 'closed' };
 
 /** From a worker to the main thread, in batches. */
-export type Report =
+export type WorkerReport =
   | { readonly kind: 'connection-closed'; readonly id: number }
   | { readonly kind: 'lost'; readonly lines: number }
   | ((ReplicaOutput | ReplicaEvent) & { readonly proxy: number });

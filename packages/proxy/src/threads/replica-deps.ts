@@ -8,7 +8,7 @@ import type { ReplicaEvent, ReplicaOutput, ReplicaSettings } from './messages.ts
 /** A replica's way to the main thread. */
 export interface ReplicaChannel {
   write(output: ReplicaOutput): void;
-  tell(event: ReplicaEvent): void;
+  emit(event: ReplicaEvent): void;
   /** Whether the replica is applying a change, on which the main thread has logged all that there is to say. */
   isRepeating(): boolean;
 }
@@ -53,7 +53,7 @@ function controlPlaneOf(channel: ReplicaChannel): ControlPlane {
     passCheck: refuse,
     deregister: refuse,
     reportTraffic: async (report) => {
-      channel.tell({ kind: 'traffic', report });
+      channel.emit({ kind: 'traffic', report });
       return 'taken';
     },
   };

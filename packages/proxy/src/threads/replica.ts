@@ -8,7 +8,7 @@ import { ServiceProxy } from '../service-proxy.ts';
 import { allClosed } from '../sockets/all-closed.ts';
 import { listenerKey, type ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Shedder } from '../sockets/shed.ts';
-import type { ReplicaEvent, ReplicaOrder, ReplicaSettings } from './messages.ts';
+import type { ReplicaEvent, ReplicaCommand, ReplicaSettings } from './messages.ts';
 import { outputsOf, type ReplicaChannel } from './replica-deps.ts';
 import type { ReportQueue } from './report-queue.ts';
 import { readMetrics } from './thread-metrics.ts';
@@ -41,11 +41,11 @@ export class Replica {
     this.#deps = deps;
     this.#channel = {
       write: (output) => reports.addLine({ ...output, proxy }),
-      tell: (event) => this.#tell(event),
+      emit: (event) => this.#emit(event),
       isRepeating: () => this.#isRepeating,
     };
     const pacer = new ReadPacer();
-    const onFault = (error: unknown): void => this.#tell({ kind: 'fault', error: toError(error) });
+    const onFault = (error: unknown): void => this.#emit({ kind: 'fault', error: toError(error) });
     this.#enter = isContained ? (work) => runContained(onFault, () => pacer.run(work)) : (work) => work();
     const sockets = isContained ? containedSockets(this.#withoutSockets()) : this.#withoutSockets();
     const hosted = { ...outputsOf(this.#channel, settings, clock), clock, random, counters, sockets };
@@ -54,28 +54,28 @@ export class Replica {
     });
   }
 
-  obey(order: ReplicaOrder): void {
-    this.#isRepeating = order.kind === 'update' || order.kind === 'token-refused';
-    this.#enter(() => this.#carryOut(order));
+  handle(command: ReplicaCommand): void {
+    this.#isRepeating = command.kind === 'update' || command.kind === 'token-refused';
+    this.#enter(() => this.#apply(command));
     this.#isRepeating = false;
   }
 
-  #carryOut(order: ReplicaOrder): void {
+  #apply(command: ReplicaCommand): void {
     const runtime = this.#runtime;
-    switch (order.kind) {
+    switch (command.kind) {
       case 'update':
-        if (order.config !== undefined) runtime.apply(order.config);
-        return runtime.update(applyChange(runtime.context.snapshot, order.change));
+        if (command.config !== undefined) runtime.apply(command.config);
+        return runtime.update(applyChange(runtime.context.snapshot, command.change));
       case 'token-refused':
-        return runtime.tokenRefused(order.reason);
+        return runtime.tokenRefused(command.reason);
       case 'serve':
-        return this.#serve(order.listener, order.id, attachSocket(order.connection));
+        return this.#serve(command.listener, command.id, attachSocket(command.connection));
       case 'shed':
-        return this.#deps.shed(runtime.sheddable(), order.every);
+        return this.#deps.shed(runtime.sheddable(), command.every);
       case 'measure':
         return void this.#measure();
       case 'drain':
-        this.#isShared = order.isShared;
+        this.#isShared = command.isShared;
         return void this.#drain();
       case 'close':
         return void this.#close();
@@ -93,7 +93,7 @@ export class Replica {
 
   async #measure(): Promise<void> {
     const metrics = await new SliceQueue(this.#deps.clock).run(readMetrics(this.#runtime.context.telemetry.metrics()));
-    this.#tell({ kind: 'metrics', metrics });
+    this.#emit({ kind: 'metrics', metrics });
   }
 
   async #drain(): Promise<void> {
@@ -101,7 +101,7 @@ export class Replica {
     const { connections } = this.#runtime;
     if (connections > 0) this.#channel.write({ kind: 'log', level: 'info', names: [], message: 'draining', fields: { connections } });
     await this.#runtime.whenDrained();
-    this.#tell({ kind: 'drained' });
+    this.#emit({ kind: 'drained' });
   }
 
   async #close(): Promise<void> {
@@ -114,14 +114,14 @@ export class Replica {
     }
     await closed;
     await Promise.all([telemetry.stop(), meter.stop(), this.#measure()]);
-    this.#tell({ kind: 'closed' });
+    this.#emit({ kind: 'closed' });
   }
 
   #withoutSockets(): ListeningSockets {
     return {
       isShared: () => this.#isShared,
-      moveOn: (address, socket) => {
-        this.#tell({
+      moveIdle: (address, socket) => {
+        this.#emit({
           kind: 'returned',
           listener: listenerKey(address),
           id: this.#sockets.get(socket) ?? 0,
@@ -143,10 +143,10 @@ export class Replica {
   }
 
   #announce(): void {
-    if (this.#runtime.context.isReady) this.#tell({ kind: 'listeners', listeners: [...this.#servers.keys()] });
+    if (this.#runtime.context.isReady) this.#emit({ kind: 'listeners', listeners: [...this.#servers.keys()] });
   }
 
-  #tell(event: ReplicaEvent): void {
+  #emit(event: ReplicaEvent): void {
     this.#deps.reports.add({ ...event, proxy: this.#proxy });
   }
 }

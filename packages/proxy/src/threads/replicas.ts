@@ -53,14 +53,14 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
   /** Returns the dependencies with which the main thread's proxy shares its connections, counters and metrics. */
   share(deps: HostedProxyDeps): HostedProxyDeps {
     const { sockets = OWN_SOCKETS } = deps;
-    const handOff = (address: ListenerAddress, socket: Socket): boolean => this.#handOff(address, socket);
+    const move = (address: ListenerAddress, socket: Socket): boolean => this.#move(address, socket);
     const listen: ListeningSockets['listen'] = async (server, address, logger) => {
       await sockets.listen(server, address, logger);
       const key = listenerKey(address);
       this.#servers.set(key, server);
       server.once('close', () => this.#servers.get(key) === server && this.#servers.delete(key));
     };
-    return { ...deps, sockets: { ...sockets, listen, handOff, moveOn: handOff }, counters: this.#counters, workerThreads: this };
+    return { ...deps, sockets: { ...sockets, listen, moveAccepted: move, moveIdle: move }, counters: this.#counters, workerThreads: this };
   }
 
   /** Passes on what the main thread's proxy has just applied. */
@@ -142,10 +142,10 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
     this.#sent?.runtime.context.deps.logger.debug('a worker thread serves', { threads: every });
   }
 
-  onReturned(listener: string, socket: Socket, emptied: Socket): void {
+  onReturned(listener: string, socket: Socket, placeholder: Socket): void {
     const server = this.#servers.get(listener);
-    if (server === undefined || emptied.destroyed) socket.destroy();
-    else emptied.once('close', () => this.#enter(() => server.emit('connection', socket)));
+    if (server === undefined || placeholder.destroyed) socket.destroy();
+    else placeholder.once('close', () => this.#enter(() => server.emit('connection', socket)));
   }
 
   onEnd(ended: RemoteReplica): void {
@@ -174,7 +174,7 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
     }
   }
 
-  #handOff(address: ListenerAddress, socket: Socket): boolean {
+  #move(address: ListenerAddress, socket: Socket): boolean {
     if (this.#sent === undefined) return false;
     const listener = this.#byLink.size > 0 && isMovable(socket) ? listenerKey(address) : '';
     const link = this.#deps.choose(socket, (each) => this.#byLink.get(each)?.listeners?.has(listener) === true);

@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { Report } from './messages.ts';
+import type { WorkerReport } from './messages.ts';
 
 /** The main thread handles a batch in one turn of its event loop. */
 const MAX_BATCH = 512;
@@ -8,7 +8,7 @@ export const MAX_WAITING_REPORTS = 16_384;
 /** Sends a worker's reports in order, with one batch under way at a time, so that a busy main thread gets few and large messages. */
 export class ReportQueue {
   readonly #port: MessagePort;
-  readonly #waiting: Report[] = [];
+  readonly #waiting: WorkerReport[] = [];
   #isSending = false;
   #lostLines = 0;
 
@@ -16,7 +16,7 @@ export class ReportQueue {
     this.#port = port;
   }
 
-  add(report: Report): void {
+  add(report: WorkerReport): void {
     this.#waiting.push(report);
     if (this.#isSending) return;
     this.#isSending = true;
@@ -24,7 +24,7 @@ export class ReportQueue {
   }
 
   /** Adds a line of a log, which is dropped while the main thread is too far behind, so that no request waits for it. */
-  addLine(report: Report): void {
+  addLine(report: WorkerReport): void {
     if (this.#waiting.length < MAX_WAITING_REPORTS) this.add(report);
     else this.#lostLines++;
   }

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Clock, Random } from '@lictor/base';
 import { CounterTable } from '@lictor/traffic/internal';
 import { createShedder } from '../sockets/shed.ts';
-import type { Order } from './messages.ts';
+import type { WorkerCommand } from './messages.ts';
 import { Replica } from './replica.ts';
 import { ReportQueue } from './report-queue.ts';
 
@@ -12,15 +12,15 @@ export function serveReplicas(port: MessagePort, { clock, random }: { readonly c
   const replicas = new Map<number, Replica>();
   const shed = createShedder();
   let table: CounterTable;
-  port.on('message', (order: Order) => {
-    if (order.kind === 'start') table = new CounterTable(order.memory);
-    else if (order.kind === 'next') reports.sendNext();
-    else if (order.kind === 'open') {
-      const counters = table.within(String(order.proxy));
-      replicas.set(order.proxy, new Replica(order.proxy, order.settings, { clock, random, counters, reports, shed }));
+  port.on('message', (command: WorkerCommand) => {
+    if (command.kind === 'start') table = new CounterTable(command.memory);
+    else if (command.kind === 'next') reports.sendNext();
+    else if (command.kind === 'open') {
+      const counters = table.within(String(command.proxy));
+      replicas.set(command.proxy, new Replica(command.proxy, command.settings, { clock, random, counters, reports, shed }));
     } else {
-      replicas.get(order.proxy)?.obey(order);
-      if (order.kind === 'close') replicas.delete(order.proxy);
+      replicas.get(command.proxy)?.handle(command);
+      if (command.kind === 'close') replicas.delete(command.proxy);
     }
   });
 }

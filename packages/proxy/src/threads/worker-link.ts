@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { type Clock, type Logger, sleep } from '@lictor/base';
 import { attachSocket, detachSocket, type ThreadWork } from '@lictor/base/system';
 import type { CounterTable, TableMemory } from '@lictor/traffic/internal';
-import type { Order, ReplicaEvent, ReplicaOrder, ReplicaOutput, ReplicaSettings, Report } from './messages.ts';
+import type { WorkerCommand, ReplicaEvent, ReplicaCommand, ReplicaOutput, ReplicaSettings, WorkerReport } from './messages.ts';
 import type { ThreadMetrics } from './thread-metrics.ts';
 
 /** A retiring thread is told this often to shed its connections, because one that was in its handshake could not be shed before. */
@@ -14,8 +14,8 @@ export interface ReplicaOwner {
   onReport(report: ReplicaOutput | Extract<ReplicaEvent, { kind: 'traffic' | 'fault' }>): void;
   /** The replica can serve connections for the first time. */
   onServing(replica: RemoteReplica): void;
-  /** Takes back a connection. Its listener counts it as open until `emptied` closes. */
-  onReturned(listener: string, socket: Socket, emptied: Socket): void;
+  /** Takes back a connection. Its listener counts it as open until `placeholder` closes. */
+  onReturned(listener: string, socket: Socket, placeholder: Socket): void;
   onEnd(replica: RemoteReplica): void;
 }
 
@@ -27,7 +27,7 @@ export class WorkerLink implements ThreadWork {
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
   readonly #replicas = new Map<number, RemoteReplica>();
   /** The sockets whose connections the thread serves. Their listeners count them until they are destroyed, so their limits hold for all. */
-  readonly #emptied = new Map<number, Socket>();
+  readonly #placeholders = new Map<number, Socket>();
   #lastId = 0;
 
   constructor(port: MessagePort, table: CounterTable, deps: { readonly clock: Clock; readonly logger: Logger }) {
@@ -35,7 +35,7 @@ export class WorkerLink implements ThreadWork {
     this.#table = table;
     this.#memory = table.memoryForThread();
     this.#deps = deps;
-    port.on('message', (reports: readonly Report[]) => {
+    port.on('message', (reports: readonly WorkerReport[]) => {
       this.#post({ kind: 'next' });
       for (const report of reports) this.#receive(report);
     });
@@ -43,11 +43,11 @@ export class WorkerLink implements ThreadWork {
   }
 
   get connections(): number {
-    return this.#emptied.size;
+    return this.#placeholders.size;
   }
 
   open(proxy: number, settings: ReplicaSettings, owner: ReplicaOwner): RemoteReplica {
-    const replica = new RemoteReplica((order) => this.#post({ ...order, proxy }), owner);
+    const replica = new RemoteReplica((command) => this.#post({ ...command, proxy }), owner);
     this.#replicas.set(proxy, replica);
     this.#post({ kind: 'open', proxy, settings });
     return replica;
@@ -56,13 +56,13 @@ export class WorkerLink implements ThreadWork {
   serve(proxy: number, listener: string, socket: Socket): void {
     const id = ++this.#lastId;
     const connection = detachSocket(socket);
-    this.#emptied.set(id, socket);
-    this.#port.postMessage({ kind: 'serve', proxy, listener, id, connection } satisfies Order, [connection]);
+    this.#placeholders.set(id, socket);
+    this.#port.postMessage({ kind: 'serve', proxy, listener, id, connection } satisfies WorkerCommand, [connection]);
   }
 
   /** Sheds the connections that can be shed, and waits for the others however long they last. */
   async drain(): Promise<void> {
-    while (this.#emptied.size > 0) {
+    while (this.#placeholders.size > 0) {
       for (const replica of this.#replicas.values()) replica.send({ kind: 'shed', every: 1 });
       await sleep(this.#deps.clock, RETIRE_ROUND_MS);
     }
@@ -71,35 +71,35 @@ export class WorkerLink implements ThreadWork {
 
   onEnd(): void {
     this.#table.release(this.#memory);
-    for (const id of this.#emptied.keys()) this.#receive({ kind: 'connection-closed', id });
+    for (const id of this.#placeholders.keys()) this.#receive({ kind: 'connection-closed', id });
     for (const proxy of this.#replicas.keys()) this.#receive({ kind: 'closed', proxy });
   }
 
-  #receive(report: Report): void {
+  #receive(report: WorkerReport): void {
     if (report.kind === 'lost') return this.#deps.logger.warn('a worker thread lost log lines', { lines: report.lines });
     if (report.kind === 'connection-closed') {
-      this.#emptied.get(report.id)?.destroy();
-      return void this.#emptied.delete(report.id);
+      this.#placeholders.get(report.id)?.destroy();
+      return void this.#placeholders.delete(report.id);
     }
     const replica = this.#replicas.get(report.proxy);
     if (report.kind === 'returned') {
-      const [socket, emptied] = [attachSocket(report.connection), this.#emptied.get(report.id)];
-      return emptied === undefined || replica === undefined
+      const [socket, placeholder] = [attachSocket(report.connection), this.#placeholders.get(report.id)];
+      return placeholder === undefined || replica === undefined
         ? void socket.destroy()
-        : replica.owner.onReturned(report.listener, socket, emptied);
+        : replica.owner.onReturned(report.listener, socket, placeholder);
     }
     replica?.receive(report);
     if (report.kind === 'closed') this.#replicas.delete(report.proxy);
   }
 
-  #post(order: Order): void {
-    this.#port.postMessage(order);
+  #post(command: WorkerCommand): void {
+    this.#port.postMessage(command);
   }
 }
 
 /** The main thread's end of one replica. Its promises also resolve when the thread dies. */
 export class RemoteReplica {
-  readonly send: (order: ReplicaOrder) => void;
+  readonly send: (command: ReplicaCommand) => void;
   readonly owner: ReplicaOwner;
   /** The listeners whose connections it can serve. Undefined until it is ready. */
   listeners: ReadonlySet<string> | undefined;
@@ -108,7 +108,7 @@ export class RemoteReplica {
   readonly #closed = Promise.withResolvers<void>();
   #measured: PromiseWithResolvers<void> | undefined;
 
-  constructor(send: (order: ReplicaOrder) => void, owner: ReplicaOwner) {
+  constructor(send: (command: ReplicaCommand) => void, owner: ReplicaOwner) {
     this.send = send;
     this.owner = owner;
   }

@@ -11,7 +11,7 @@ import { HttpConnections } from '../upstream/http-connections.ts';
 import { DeniedCalls } from './denied-calls.ts';
 import { ImpliedUpstreams } from './implied-upstreams.ts';
 import { InstanceLookup } from './instance-lookup.ts';
-import { Outside } from './outside.ts';
+import { Passthrough } from './passthrough.ts';
 import { createRouter, type Route } from './routes.ts';
 
 type ByName = Extract<Route, { kind: 'by-name' }>;
@@ -24,7 +24,7 @@ export class Dispatcher {
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;
   readonly #upstreams: ImpliedUpstreams;
-  readonly #outside: Outside;
+  readonly #passthrough: Passthrough;
   readonly #denied: DeniedCalls;
   readonly #instances: InstanceLookup;
   /** The connections whose requests go each to the destination of its host. */
@@ -39,10 +39,10 @@ export class Dispatcher {
     this.#context = context;
     this.#log = log;
     this.#upstreams = new ImpliedUpstreams(context);
-    this.#outside = new Outside(context, log);
+    this.#passthrough = new Passthrough(context, log);
     this.#denied = new DeniedCalls(context, log);
     this.#instances = new InstanceLookup(context);
-    this.#byHost = new HttpConnections(context.deps.clock, this.#outside.stats, () =>
+    this.#byHost = new HttpConnections(context.deps.clock, this.#passthrough.stats, () =>
       maxRequestHeaderBytes(context.snapshot?.Inbound.Config),
     );
   }
@@ -54,7 +54,7 @@ export class Dispatcher {
 
   /** The open connections that have no single peer in the mesh: those served as HTTP, and those to hosts outside. */
   get unregistered(): number {
-    return [...this.http].reduce((sum, { size }) => sum + size, this.#outside.stats.totals().active);
+    return [...this.http].reduce((sum, { size }) => sum + size, this.#passthrough.stats.totals().active);
   }
 
   update(snapshot: ProxySnapshot): void {
@@ -102,7 +102,7 @@ export class Dispatcher {
       case 'by-name':
         return this.#inspect(socket, dialled, route);
       case 'outside':
-        return this.#passThrough(socket, dialled);
+        return this.#relayOutside(socket, dialled);
     }
   }
 
@@ -119,7 +119,7 @@ export class Dispatcher {
   }
 
   #inspect(socket: Socket, dialled: OriginalDestination, { tls, http }: ByName): void {
-    const servePlain = (): void => (http.size > 0 ? this.#serveByHost(socket, dialled) : this.#passThrough(socket, dialled));
+    const servePlain = (): void => (http.size > 0 ? this.#serveByHost(socket, dialled) : this.#relayOutside(socket, dialled));
     const timer = this.#context.deps.clock.setTimer(FIRST_BYTES_MS, () => {
       stopPeeking();
       servePlain();
@@ -129,7 +129,7 @@ export class Dispatcher {
       timer.cancel();
       if ('error' in hello && hello.error === NOT_TLS) return servePlain();
       const destination = 'serverName' in hello ? tls.get(hello.serverName) : undefined;
-      if (destination === undefined) this.#passThrough(socket, dialled);
+      if (destination === undefined) this.#relayOutside(socket, dialled);
       else this.#upstreams.serve(socket, destination.upstreamId, destination);
     });
   }
@@ -141,16 +141,16 @@ export class Dispatcher {
       const route = this.#route(dialled);
       const destination = route.kind === 'by-name' ? route.http.get(canonicalHost(authority.replace(/:\d+$/, ''))) : undefined;
       if (destination !== undefined) return this.#upstreams.handlerOf(destination) ?? notFound;
-      return this.#isMeshOnly ? notFound : (outside ??= this.#outside.handlerFor(socket, dialled));
+      return this.#isMeshOnly ? notFound : (outside ??= this.#passthrough.handlerFor(socket, dialled));
     };
     const served = this.#byHost.serve(socket, (request, response) => handlerOf(request.authority)(request, response));
     if (this.#context.isDraining) served.drain();
   }
 
-  #passThrough(socket: Socket, dialled: OriginalDestination): void {
-    if (!this.#isMeshOnly) return this.#outside.relay(socket, dialled);
+  #relayOutside(socket: Socket, dialled: OriginalDestination): void {
+    if (!this.#isMeshOnly) return this.#passthrough.relay(socket, dialled);
     socket.destroy();
-    this.#outside.stats.refused();
+    this.#passthrough.stats.refused();
     const to = joinHostPort(dialled.host, dialled.port);
     this.#log.error('connection refused', { to, error: 'MeshDestinationsOnly is set, and no upstream has this address' });
   }

@@ -10,7 +10,7 @@ import { HttpConnections } from '../upstream/http-connections.ts';
 import { connectTimeoutOf, type DialTarget, relayUpstream } from '../upstream/relay-upstream.ts';
 
 /** An upstream that the application has called. */
-interface Called {
+interface ActiveUpstream {
   readonly upstreamId: string;
   readonly upstreams: Upstreams;
   readonly upstream: ChainUpstream;
@@ -24,8 +24,8 @@ export class ImpliedUpstreams {
   /** Each address of a destination is an upstream of its own, under its server name. */
   readonly #destinations: Upstreams;
   /** The keys are `upstreamId`s and the server names of destinations. */
-  readonly #called = new Map<string, Called>();
-  readonly #http = new Map<Called, HttpConnections>();
+  readonly #called = new Map<string, ActiveUpstream>();
+  readonly #http = new Map<ActiveUpstream, HttpConnections>();
 
   constructor(context: ServiceContext) {
     this.#context = context;
@@ -90,7 +90,7 @@ export class ImpliedUpstreams {
     for (const http of this.#http.values()) http.drain();
   }
 
-  #call(upstreamId: string, destination?: InterceptedDestination): Called | undefined {
+  #call(upstreamId: string, destination?: InterceptedDestination): ActiveUpstream | undefined {
     const key = destination?.serverName ?? upstreamId;
     const known = this.#called.get(key);
     if (known !== undefined) return known;
@@ -107,7 +107,7 @@ export class ImpliedUpstreams {
     return called;
   }
 
-  #relay(socket: Socket, { upstreamId, context }: Called, target: DialTarget): void {
+  #relay(socket: Socket, { upstreamId, context }: ActiveUpstream, target: DialTarget): void {
     const part = this.#partOf(upstreamId);
     const connectTimeoutMs = connectTimeoutOf(part, upstreamConnectTimeoutMs(part?.Config));
     relayUpstream(socket, target, { destination: part?.Chain.ServiceName ?? '', connectTimeoutMs }, context);

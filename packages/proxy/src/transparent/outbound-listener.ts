@@ -76,7 +76,7 @@ export class OutboundListener {
     }
     connections.add(socket);
     socket.once('close', () => connections.delete(socket));
-    if (sockets.handOff === undefined || this.#deps.needsMainThread(socket) || !sockets.handOff(this.address, socket))
+    if (sockets.moveAccepted === undefined || this.#deps.needsMainThread(socket) || !sockets.moveAccepted(this.address, socket))
       this.#deps.serve(socket);
   }
 }

@@ -75,11 +75,11 @@ export class TransparentMode {
 
   /** The other thread asks the firewall again, which still knows the connection's original destination. */
   *sheddable(): Generator<Shed> {
-    const moveOn = (socket: Socket): boolean => {
+    const moveIdle = (socket: Socket): boolean => {
       const address = this.#listeners[0]?.address;
-      return address !== undefined && this.#context.sockets.moveOn?.(address, socket) === true;
+      return address !== undefined && this.#context.sockets.moveIdle?.(address, socket) === true;
     };
-    for (const http of this.#dispatcher?.http ?? []) yield* http.sheddable(moveOn);
+    for (const http of this.#dispatcher?.http ?? []) yield* http.sheddable(moveIdle);
   }
 
   close(): void {

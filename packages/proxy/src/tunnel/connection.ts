@@ -2,7 +2,7 @@ import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
 import type { Refusal } from '@lictor/traffic/internal';
 import {
-  decodeInvitation,
+  decodeLaneOffer,
   decodeRefusal,
   encodeAccept,
   encodeFrame,
@@ -10,7 +10,7 @@ import {
   FRAME,
   FrameError,
   type FrameType,
-  type Invitation,
+  type LaneOffer,
 } from './frame.ts';
 import { TunnelStream } from './stream.ts';
 import { TunnelWire } from './wire.ts';
@@ -20,7 +20,7 @@ export interface TunnelEvents {
   /** Callee only: the peer requests a stream to this service. Answer with `accept` or `refuse`. */
   onOpen?(service: string): void;
   /** Caller only: the answer to `open`. */
-  onAccept?(invitation: Invitation | undefined): void;
+  onAccept?(offer: LaneOffer | undefined): void;
   onRefuse?(refusal: Refusal): void;
   /** The stream has finished in both directions, and the connection can carry another one. */
   onIdle(): void;
@@ -89,10 +89,10 @@ export class TunnelConnection {
   }
 
   /** Callee: accepts the stream that `onOpen` announced. */
-  accept(invitation?: Invitation): TunnelStream {
+  accept(offer?: LaneOffer): TunnelStream {
     const stream = this.#stream ?? this.#createStream();
     this.#state = 'streaming';
-    this.wire.writeFrameLater(encodeAccept(invitation), (flush) => void this.#clock.setTimer(ACCEPT_DELAY_MS, flush));
+    this.wire.writeFrameLater(encodeAccept(offer), (flush) => void this.#clock.setTimer(ACCEPT_DELAY_MS, flush));
     return stream;
   }
 
@@ -171,7 +171,7 @@ export class TunnelConnection {
       case FRAME.accept:
         this.#expect(this.#role === 'caller' && this.#state === 'opening', 'accept');
         this.#state = 'streaming';
-        this.#events.onAccept?.(decodeInvitation(payload));
+        this.#events.onAccept?.(decodeLaneOffer(payload));
         return;
       case FRAME.refuse:
         this.#refused(decodeRefusal(payload));

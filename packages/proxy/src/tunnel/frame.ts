@@ -23,7 +23,7 @@ export const FRAME = {
   open: 1,
   /**
    * Callee to caller: the caller is authorised, and the local application has accepted the connection. The first one
-   * of a tunnel may carry an `Invitation`, which older callers ignore.
+   * of a tunnel may carry a `LaneOffer`, which older callers ignore.
    */
   accept: 2,
   /** Both directions: refuses a stream. The payload is a code byte and the reason in UTF-8. No byte of the stream has been delivered. */
@@ -38,14 +38,14 @@ export const FRAME = {
   /** The next data comes through the lane, until its `leave`. Only a tunnel that has joined a lane gets this frame. It has no payload. */
   detour: 8,
 
-  // The frames of a lane. Each payload begins with the number of a seat.
+  // The frames of a lane. Each payload begins with the number of a stream.
 
   /** Callee to caller: the id of the listener. */
   hello: 9,
-  /** Caller to callee: a tunnel's ticket, for a new seat. */
+  /** Caller to callee: a tunnel's ticket, for a new stream. */
   join: 10,
   joined: 11,
-  /** Data of the seat's tunnel. */
+  /** Data of the stream's tunnel. */
   piece: 12,
   /** The next frames come through the tunnel's own connection. */
   leave: 13,
@@ -89,7 +89,7 @@ export function decodeRefusal(payload: Uint8Array): Refusal {
 }
 
 /** What a tunnel needs to join a lane, in hexadecimal digits. */
-export interface Invitation {
+export interface LaneOffer {
   /** Tunnels with the same id end in the same thread of the same proxy. */
   readonly listenerId: string;
   /** The secret by which a lane proves that it may carry the tunnel's bytes. */
@@ -99,12 +99,12 @@ export interface Invitation {
 export const LISTENER_ID_BYTES = 8;
 export const TICKET_BYTES = 16;
 
-export function encodeAccept(invitation: Invitation | undefined): Buffer {
-  return encodeFrame(FRAME.accept, invitation && Buffer.from(invitation.listenerId + invitation.ticket, 'hex'));
+export function encodeAccept(offer: LaneOffer | undefined): Buffer {
+  return encodeFrame(FRAME.accept, offer && Buffer.from(offer.listenerId + offer.ticket, 'hex'));
 }
 
 /** Further bytes are ignored, so that a later version can add some. */
-export function decodeInvitation(payload: Buffer): Invitation | undefined {
+export function decodeLaneOffer(payload: Buffer): LaneOffer | undefined {
   const end = LISTENER_ID_BYTES + TICKET_BYTES;
   if (payload.length < end) return undefined;
   return { listenerId: payload.toString('hex', 0, LISTENER_ID_BYTES), ticket: payload.toString('hex', LISTENER_ID_BYTES, end) };

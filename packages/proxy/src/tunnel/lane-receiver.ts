@@ -1,6 +1,6 @@
 import { FrameError } from './frame.ts';
 import { costOf, WINDOW_BYTES } from './lane-sender.ts';
-import type { Seat } from './lane.ts';
+import type { StreamId } from './lane.ts';
 
 /** Where the bytes of a tunnel go, in the order in which the peer has written them. */
 export interface OrderedInput {
@@ -17,7 +17,7 @@ const CREDIT_EVERY_BYTES = WINDOW_BYTES / 4;
  * gives the turn to the lane, a `leave` frame on the lane gives it back, and whatever arrives out of turn waits.
  */
 export class LaneReceiver {
-  seat: Seat | undefined;
+  streamId: StreamId | undefined;
   readonly #input: OrderedInput;
   #isLanesTurn = false;
   #isPaused = false;
@@ -98,9 +98,9 @@ export class LaneReceiver {
   }
 
   #returnCredit(): void {
-    const { seat } = this;
-    if (this.#delivered < CREDIT_EVERY_BYTES || this.#isPaused || seat === undefined || seat.lane.isCongested) return;
-    seat.lane.sendCredit(seat.number, this.#delivered);
+    const { streamId } = this;
+    if (this.#delivered < CREDIT_EVERY_BYTES || this.#isPaused || streamId === undefined || streamId.lane.isCongested) return;
+    streamId.lane.sendCredit(streamId.number, this.#delivered);
     this.#owed -= this.#delivered;
     this.#delivered = 0;
   }

@@ -1,6 +1,6 @@
 import type { Outbox } from '@lictor/traffic/internal';
 import { encodeFrame, FRAME, FrameError } from './frame.ts';
-import { MAX_PIECE_BYTES, type Seat } from './lane.ts';
+import { MAX_PIECE_BYTES, type StreamId } from './lane.ts';
 import type { CountedWriter, LoadGauge } from './load-gauge.ts';
 
 /** The most that one direction of a tunnel may have in a lane before the receiver has passed it on. */
@@ -20,7 +20,7 @@ export function costOf(piece: Uint8Array): number {
 export class LaneSender implements CountedWriter {
   lastRound = 0;
   gauge: LoadGauge | undefined;
-  seat: Seat | undefined;
+  streamId: StreamId | undefined;
   readonly #ownConnection: Outbox;
   #isInLane = false;
   #smallWrites = 0;
@@ -37,8 +37,8 @@ export class LaneSender implements CountedWriter {
   /** Returns false when the chunk has to be written to the tunnel's own connection. */
   trySend(chunk: Buffer): boolean {
     const isBusy = chunk.length <= MAX_PIECE_BYTES && this.gauge?.count(this) === true;
-    const { seat } = this;
-    if (!isBusy || seat === undefined || seat.lane.isCongested || this.#credit < costOf(chunk)) {
+    const { streamId } = this;
+    if (!isBusy || streamId === undefined || streamId.lane.isCongested || this.#credit < costOf(chunk)) {
       this.leave();
       return false;
     }
@@ -48,7 +48,7 @@ export class LaneSender implements CountedWriter {
       this.#ownConnection.write(DETOUR);
     }
     this.#credit -= costOf(chunk);
-    seat.lane.sendPiece(seat.number, chunk);
+    streamId.lane.sendPiece(streamId.number, chunk);
     return true;
   }
 
@@ -57,7 +57,7 @@ export class LaneSender implements CountedWriter {
     this.#smallWrites = 0;
     if (!this.#isInLane) return;
     this.#isInLane = false;
-    this.seat?.lane.sendLeave(this.seat.number);
+    this.streamId?.lane.sendLeave(this.streamId.number);
   }
 
   /** @throws FrameError */

@@ -230,8 +230,8 @@ describe('tunnels that share a lane', () => {
 });
 
 describe('a lane whose caller breaks the protocol', () => {
-  const frame = (type: FrameType, seat: number, payload: Uint8Array = Buffer.alloc(0)): Buffer =>
-    encodeFrame(type, Buffer.concat([Buffer.from([0, 0, 0, seat]), payload]));
+  const frame = (type: FrameType, number: number, payload: Uint8Array = Buffer.alloc(0)): Buffer =>
+    encodeFrame(type, Buffer.concat([Buffer.from([0, 0, 0, number]), payload]));
   const times = (count: number, bytes: Buffer): Buffer => Buffer.concat(Array.from({ length: count }, () => bytes));
 
   it.each([

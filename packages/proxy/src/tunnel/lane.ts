@@ -12,18 +12,18 @@ import {
   MAX_CONTROL_BYTES,
 } from './frame.ts';
 
-/** The payload of every frame of a lane begins with the number of a seat. That of `hello` is 0. */
-const SEAT_BYTES = 4;
-export const MAX_PIECE_BYTES = MAX_CONTROL_BYTES - SEAT_BYTES;
+/** The payload of every frame of a lane begins with the number of a stream. That of `hello` is 0. */
+const STREAM_NUMBER_BYTES = 4;
+export const MAX_PIECE_BYTES = MAX_CONTROL_BYTES - STREAM_NUMBER_BYTES;
 /** One TLS record. */
 const BATCH_BYTES = 16 * 1024;
 const CREDIT_BYTES = 4;
 const NOTHING = new Uint8Array();
 
 /** A tunnel that has joined a lane. Its methods throw a `FrameError` when the peer violates the protocol, which closes the lane. */
-export interface Passenger {
-  /** Both sides know the seat now, so pieces may be sent. */
-  onSeated(seat: Seat): void;
+export interface LaneStream {
+  /** Both sides know the stream's number now, so pieces may be sent. */
+  onJoined(number: StreamId): void;
   onPiece(piece: Buffer): void;
   /** The peer's next bytes come through the tunnel's own connection again. */
   onLeave(): void;
@@ -33,8 +33,8 @@ export interface Passenger {
   onLaneClosed(): void;
 }
 
-/** A tunnel's place in a lane. */
-export interface Seat {
+/** Identifies a tunnel's stream by its lane and its number there. */
+export interface StreamId {
   readonly lane: Lane;
   readonly number: number;
 }
@@ -44,7 +44,7 @@ export interface LaneEvents {
   /** Caller only: the lane has reached the listener with this id. */
   onHello?(listenerId: string): void;
   /** Callee only: returns the tunnel that has issued the ticket, or undefined if it has closed since. */
-  onJoin?(ticket: string): Passenger | undefined;
+  onJoin?(ticket: string): LaneStream | undefined;
   /** The last event. The error is a `FrameError` when the peer violated the protocol. */
   onClosed(error?: Error): void;
 }
@@ -53,17 +53,17 @@ export interface LaneEvents {
  * One mTLS connection that carries the small messages of many tunnels, for both sides (decision 14).
  *
  * 1. All frames of one turn of the event loop leave in one write, which is where the gain comes from.
- * 2. The socket is never paused. Each passenger limits its own bytes by credit, so none can hold up another.
- * 3. A seat's number is used once. Frames for an unknown seat are dropped, because its tunnel may have closed a moment ago.
- * 4. The lane ends with its last passenger.
+ * 2. The socket is never paused. Each stream limits its own bytes by credit, so none can hold up another.
+ * 3. A stream's number is used once. Frames for an unknown stream are dropped, because its tunnel may have closed a moment ago.
+ * 4. The lane ends with its last stream.
  */
 export class Lane {
   readonly #socket: Socket;
   readonly #events: LaneEvents;
   readonly #outbox: Outbox;
   readonly #decoder: FrameDecoder;
-  readonly #seats = new Map<number, Passenger>();
-  readonly #numbers = new Map<Passenger, number>();
+  readonly #streams = new Map<number, LaneStream>();
+  readonly #numbers = new Map<LaneStream, number>();
   readonly #batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
   #batchBytes = 0;
   #isFlushScheduled = false;
@@ -82,13 +82,13 @@ export class Lane {
     readFrames(socket, { onChunk: (chunk) => this.#read(chunk), onEnd: () => this.end(), onClose: (error) => this.#close(error) });
   }
 
-  /** Whether the peer reads too slowly. Passengers then use their own connections, which keeps the lane's queue short. */
+  /** Whether the peer reads too slowly. Streams then use their own connections, which keeps the lane's queue short. */
   get isCongested(): boolean {
     return this.#isCongested;
   }
 
   get isEmpty(): boolean {
-    return this.#seats.size === 0;
+    return this.#streams.size === 0;
   }
 
   /** Callee: names the listener, as the first frame. */
@@ -96,38 +96,38 @@ export class Lane {
     this.#send(FRAME.hello, 0, Buffer.from(listenerId, 'hex'));
   }
 
-  /** Caller: asks for a seat for the tunnel that has got the ticket. */
-  join(passenger: Passenger, ticket: string): void {
-    this.#add(++this.#lastNumber, passenger);
+  /** Caller: asks for a stream for the tunnel that has got the ticket. */
+  join(stream: LaneStream, ticket: string): void {
+    this.#add(++this.#lastNumber, stream);
     this.#send(FRAME.join, this.#lastNumber, Buffer.from(ticket, 'hex'));
   }
 
-  /** Frees the seat of a tunnel that has closed, if it has one. */
-  remove(passenger: Passenger): void {
-    const number = this.#numbers.get(passenger);
+  /** Removes the stream of a tunnel that has closed, if it has one. */
+  remove(stream: LaneStream): void {
+    const number = this.#numbers.get(stream);
     if (number === undefined) return;
-    this.#numbers.delete(passenger);
-    this.#seats.delete(number);
+    this.#numbers.delete(stream);
+    this.#streams.delete(number);
     if (this.isEmpty) this.end();
   }
 
-  sendPiece(seat: number, piece: Uint8Array): void {
-    this.#send(FRAME.piece, seat, piece);
+  sendPiece(number: number, piece: Uint8Array): void {
+    this.#send(FRAME.piece, number, piece);
   }
 
-  sendLeave(seat: number): void {
-    this.#send(FRAME.leave, seat, NOTHING);
+  sendLeave(number: number): void {
+    this.#send(FRAME.leave, number, NOTHING);
   }
 
-  sendCredit(seat: number, bytes: number): void {
+  sendCredit(number: number, bytes: number): void {
     const payload = Buffer.allocUnsafe(CREDIT_BYTES);
     payload.writeUInt32BE(bytes);
-    this.#send(FRAME.credit, seat, payload);
+    this.#send(FRAME.credit, number, payload);
   }
 
-  /** Lets all passengers return to their own connections, where a failure of the lane cannot harm them. */
+  /** Lets all streams return to their own connections, where a failure of the lane cannot harm them. */
   clear(): void {
-    for (const passenger of this.#seats.values()) passenger.leaveLane();
+    for (const stream of this.#streams.values()) stream.leaveLane();
   }
 
   /** Sends what is queued, and closes the lane. */
@@ -143,19 +143,19 @@ export class Lane {
     this.#close(error);
   }
 
-  #add(number: number, passenger: Passenger): void {
-    this.#seats.set(number, passenger);
-    this.#numbers.set(passenger, number);
+  #add(number: number, stream: LaneStream): void {
+    this.#streams.set(number, stream);
+    this.#numbers.set(stream, number);
   }
 
-  #send(type: FrameType, seat: number, payload: Uint8Array): void {
+  #send(type: FrameType, number: number, payload: Uint8Array): void {
     if (this.#isClosed) return;
-    const frameBytes = FRAME_HEADER_BYTES + SEAT_BYTES + payload.length;
+    const frameBytes = FRAME_HEADER_BYTES + STREAM_NUMBER_BYTES + payload.length;
     if (this.#batchBytes + frameBytes > BATCH_BYTES) this.#flush();
     const start = this.#batchBytes;
-    encodeHeader(this.#batch, type, SEAT_BYTES + payload.length, start);
-    this.#batch.writeUInt32BE(seat, start + FRAME_HEADER_BYTES);
-    this.#batch.set(payload, start + FRAME_HEADER_BYTES + SEAT_BYTES);
+    encodeHeader(this.#batch, type, STREAM_NUMBER_BYTES + payload.length, start);
+    this.#batch.writeUInt32BE(number, start + FRAME_HEADER_BYTES);
+    this.#batch.set(payload, start + FRAME_HEADER_BYTES + STREAM_NUMBER_BYTES);
     this.#batchBytes += frameBytes;
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
@@ -184,15 +184,15 @@ export class Lane {
 
   #onFrame(type: FrameType, frame: Buffer): void {
     if (this.#isClosed) return;
-    if (frame.length < SEAT_BYTES) refuse(`frame of type ${type} without a seat`);
+    if (frame.length < STREAM_NUMBER_BYTES) refuse(`frame of type ${type} without a seat`);
     const number = frame.readUInt32BE(0);
-    const payload = frame.subarray(SEAT_BYTES);
-    const passenger = this.#seats.get(number);
-    if (type === FRAME.piece) passenger?.onPiece(payload);
-    else if (type === FRAME.leave) passenger?.onLeave();
-    else if (type === FRAME.credit && payload.length === CREDIT_BYTES) passenger?.onCredit(payload.readUInt32BE(0));
+    const payload = frame.subarray(STREAM_NUMBER_BYTES);
+    const stream = this.#streams.get(number);
+    if (type === FRAME.piece) stream?.onPiece(payload);
+    else if (type === FRAME.leave) stream?.onLeave();
+    else if (type === FRAME.credit && payload.length === CREDIT_BYTES) stream?.onCredit(payload.readUInt32BE(0));
     else if (type === FRAME.join && this.#events.onJoin !== undefined) this.#onJoin(number, payload.toString('hex'));
-    else if (type === FRAME.joined && this.#events.onHello !== undefined) passenger?.onSeated({ lane: this, number });
+    else if (type === FRAME.joined && this.#events.onHello !== undefined) stream?.onJoined({ lane: this, number });
     else if (type === FRAME.hello && this.#events.onHello !== undefined) this.#events.onHello(payload.toString('hex'));
     else refuse(`unexpected frame of type ${type} in a lane`);
   }
@@ -200,21 +200,21 @@ export class Lane {
   #onJoin(number: number, ticket: string): void {
     if (number <= this.#lastNumber) refuse(`seat ${number} is not new`);
     this.#lastNumber = number;
-    const passenger = this.#events.onJoin?.(ticket);
-    if (passenger === undefined) return;
-    this.#add(number, passenger);
+    const stream = this.#events.onJoin?.(ticket);
+    if (stream === undefined) return;
+    this.#add(number, stream);
     this.#send(FRAME.joined, number, NOTHING);
-    passenger.onSeated({ lane: this, number });
+    stream.onJoined({ lane: this, number });
   }
 
   #close(error: Error | undefined): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    const passengers = [...this.#seats.values()];
-    this.#seats.clear();
+    const streams = [...this.#streams.values()];
+    this.#streams.clear();
     this.#numbers.clear();
     this.#events.onClosed(error);
-    for (const passenger of passengers) passenger.onLaneClosed();
+    for (const stream of streams) stream.onLaneClosed();
   }
 }
 

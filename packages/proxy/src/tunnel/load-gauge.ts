@@ -6,7 +6,7 @@ export const WRITES_PER_ROUND = 64;
 const BUSY_ROUND_MS = 32;
 /** With fewer writers, a turn of the event loop seldom has two writes to join, and waiting for its end only adds latency. */
 export const MIN_WRITERS = 6;
-const CALM_AFTER_MS = 1000;
+const IDLE_AFTER_MS = 1000;
 
 /** A tunnel whose writes are counted. The gauge notes here in which round it has seen the tunnel last. */
 export interface CountedWriter {
@@ -22,7 +22,7 @@ export class LoadGauge {
   #roundStartMs: number;
   #writes = 0;
   #writers = 0;
-  #calmTimer: Timer | undefined;
+  #idleTimer: Timer | undefined;
 
   /** @param onChange Called when the load begins or ends, and with `true` about once a second while it lasts */
   constructor(clock: Clock, onChange: (isBusy: boolean) => void) {
@@ -42,7 +42,7 @@ export class LoadGauge {
   }
 
   stop(): void {
-    this.#calmTimer?.cancel();
+    this.#idleTimer?.cancel();
   }
 
   #endRound(): void {
@@ -60,8 +60,8 @@ export class LoadGauge {
   #report(isBusy: boolean): void {
     const round = this.#round;
     this.#isBusy = isBusy;
-    this.#calmTimer?.cancel();
-    if (isBusy) this.#calmTimer = this.#clock.setTimer(CALM_AFTER_MS, () => this.#report(this.#round !== round));
+    this.#idleTimer?.cancel();
+    if (isBusy) this.#idleTimer = this.#clock.setTimer(IDLE_AFTER_MS, () => this.#report(this.#round !== round));
     this.#onChange(isBusy);
   }
 }

@@ -13,7 +13,7 @@ import {
 } from './frame.ts';
 import { LaneReceiver } from './lane-receiver.ts';
 import { LaneSender } from './lane-sender.ts';
-import type { Lane, Passenger, Seat } from './lane.ts';
+import type { Lane, LaneStream, StreamId } from './lane.ts';
 import type { LoadGauge } from './load-gauge.ts';
 
 export interface WireEvents extends FrameHandler {
@@ -28,7 +28,7 @@ const header = Buffer.alloc(FRAME_HEADER_BYTES);
 const MAX_HELD_BYTES = 64 * 1024;
 
 /** Carries the frames of one tunnel in both directions and in order: on its own connection, and under load also through a lane. */
-export class TunnelWire implements Passenger {
+export class TunnelWire implements LaneStream {
   readonly #socket: Socket;
   readonly #events: WireEvents;
   readonly #outbox: Outbox;
@@ -118,10 +118,10 @@ export class TunnelWire implements Passenger {
 
   // The lane calls the following methods.
 
-  onSeated(seat: Seat): void {
+  onJoined(streamId: StreamId): void {
     this.#lane = 'joined';
-    this.#sender.seat = seat;
-    this.#receiver.seat = seat;
+    this.#sender.streamId = streamId;
+    this.#receiver.streamId = streamId;
   }
 
   onPiece(piece: Buffer): void {
@@ -146,9 +146,9 @@ export class TunnelWire implements Passenger {
   onLaneClosed(): void {
     this.#isCutOff = this.#sender.isInLane;
     if (this.#isCutOff) this.#outbox.end();
-    this.#sender.seat = undefined;
+    this.#sender.streamId = undefined;
     this.#sender.gauge = undefined;
-    this.#receiver.seat = undefined;
+    this.#receiver.streamId = undefined;
     this.#lane = 'closed';
     this.#settle();
   }

@@ -1,6 +1,6 @@
 import type { Clock } from '@lictor/base';
 import type { AuthenticatedPeer, Handshake, Host, TlsTransport } from '@lictor/traffic/internal';
-import { type Invitation, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { type LaneOffer, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { Lane } from '../tunnel/lane.ts';
 import { LoadGauge } from '../tunnel/load-gauge.ts';
 import type { TunnelWire } from '../tunnel/wire.ts';
@@ -34,8 +34,8 @@ export class CallerLanes {
     return this.#openCount;
   }
 
-  /** Adds a tunnel that its callee has invited. Returns the function to call when the tunnel has closed. */
-  add(wire: TunnelWire, { listenerId, ticket }: Invitation, host: Host, peer: AuthenticatedPeer): () => void {
+  /** Adds a tunnel to which its callee has offered a lane. Returns the function to call when the tunnel has closed. */
+  add(wire: TunnelWire, { listenerId, ticket }: LaneOffer, host: Host, peer: AuthenticatedPeer): () => void {
     const key = keyOf(host, peer, listenerId);
     const group = this.#groups.get(key) ?? this.#createGroup(key, host);
     group.wires.add(wire);

@@ -45,8 +45,8 @@ export class CallerTunnel {
       socket,
       'caller',
       {
-        onAccept: (invitation) => {
-          if (invitation !== undefined) this.#leaveGroup ??= lanes.add(this.#connection.wire, invitation, host, peer);
+        onAccept: (offer) => {
+          if (offer !== undefined) this.#leaveGroup ??= lanes.add(this.#connection.wire, offer, host, peer);
           this.#takePending()?.onAccepted();
         },
         onRefuse: (refusal) => this.#takePending()?.onRefused(refusal),

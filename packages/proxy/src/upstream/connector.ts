@@ -6,7 +6,7 @@ import {
   type DialFailure,
   type Handshake,
   type Host,
-  readVerdict,
+  readAdmission,
   REFUSAL,
   type Refusal,
   refusedBy,
@@ -91,7 +91,7 @@ export class Connector implements Dialer<AcceptedStream> {
 
   #useConnection({ socket, peer }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
     const { clock } = this.#deps;
-    readVerdict(socket, timeoutMs, clock, (refusal) => {
+    readAdmission(socket, timeoutMs, clock, (refusal) => {
       if (refusal !== undefined) return done(refusedBy(host.instance, refusal));
       if (this.#end.isClosed) {
         socket.destroy();

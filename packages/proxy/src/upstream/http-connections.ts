@@ -46,14 +46,14 @@ export class HttpConnections {
 
   /**
    * An application need not expect that its connection ends, so only those are shed that can move between two requests.
-   * @param moveOn Returns whether another thread has taken the socket's connection
+   * @param moveIdle Returns whether another thread has taken the socket's connection
    */
-  *sheddable(moveOn: (socket: Socket) => boolean): Generator<Shed> {
+  *sheddable(moveIdle: (socket: Socket) => boolean): Generator<Shed> {
     for (const [served, { socket, counters }] of this.#open) {
       const take = (): boolean => {
         // A socket loses its counts with its connection.
         const lastCounts = { ...counters };
-        const hasMoved = isMovable(socket) && moveOn(socket);
+        const hasMoved = isMovable(socket) && moveIdle(socket);
         if (hasMoved) this.#forget(served, lastCounts);
         return hasMoved;
       };

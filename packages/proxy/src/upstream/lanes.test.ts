@@ -11,7 +11,7 @@ import { TestClient } from '../testing/client.ts';
 import { Harness, publicListener } from '../testing/harness.ts';
 import { logged } from '../testing/logs.ts';
 import { readToEnd } from '../testing/raw-client.ts';
-import { decodeInvitation, encodeFrame, FRAME, FRAME_HEADER_BYTES, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { decodeLaneOffer, encodeFrame, FRAME, FRAME_HEADER_BYTES, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 
 const STREAMS = 40;
 
@@ -98,11 +98,11 @@ describe('the callee of a lane', () => {
     const tunnel = await callee.connect('web', { ALPNProtocols: [TUNNEL_PROTOCOL] });
     tunnel.write(encodeFrame(FRAME.open, 'api'));
     const [bytes] = (await once(tunnel, 'data')) as [Buffer];
-    return { tunnel, ticket: decodeInvitation(bytes.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + bytes.readUIntBE(1, 3)))?.ticket };
+    return { tunnel, ticket: decodeLaneOffer(bytes.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + bytes.readUIntBE(1, 3)))?.ticket };
   }
 
-  /** Shows the ticket on a new lane, and returns whether it has got a seat. */
-  async function isSeated(callee: Callee, caller: string, ticket: string | undefined): Promise<boolean> {
+  /** Shows the ticket on a new lane, and returns whether the tunnel has joined it. */
+  async function mayJoin(callee: Callee, caller: string, ticket: string | undefined): Promise<boolean> {
     const lane = await callee.connect(caller, { ALPNProtocols: [LANE_PROTOCOL] });
     lane.end(encodeFrame(FRAME.join, Buffer.from(`00000001${ticket}`, 'hex')));
     return (await readToEnd(lane)).includes(encodeFrame(FRAME.joined, Buffer.from([0, 0, 0, 1])));
@@ -111,10 +111,10 @@ describe('the callee of a lane', () => {
   it('takes a ticket once, and only from the service that has got it', async () => {
     const callee = await Callee.start({ Protocol: 'tcp' });
     const { ticket } = await openTunnel(callee);
-    expect(await isSeated(callee, 'billing', ticket)).toBe(false);
-    expect(await isSeated(callee, 'web', '00'.repeat(16))).toBe(false);
-    expect(await isSeated(callee, 'web', ticket)).toBe(true);
-    expect(await isSeated(callee, 'web', ticket)).toBe(false);
+    expect(await mayJoin(callee, 'billing', ticket)).toBe(false);
+    expect(await mayJoin(callee, 'web', '00'.repeat(16))).toBe(false);
+    expect(await mayJoin(callee, 'web', ticket)).toBe(true);
+    expect(await mayJoin(callee, 'web', ticket)).toBe(false);
   });
 
   it('issues no ticket with disable_lanes', async () => {

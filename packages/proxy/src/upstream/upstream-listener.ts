@@ -67,7 +67,7 @@ export class UpstreamListener {
   }
 
   sheddable(): Iterable<Shed> {
-    return this.http.sheddable((socket) => this.#listening?.moveOn?.(this.#options, socket) === true);
+    return this.http.sheddable((socket) => this.#listening?.moveIdle?.(this.#options, socket) === true);
   }
 
   /** Resolves when the connections that are open now have closed. */
@@ -91,7 +91,7 @@ export class UpstreamListener {
     }
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
-    if (this.#listening?.handOff?.(this.#options, socket) === true) return;
+    if (this.#listening?.moveAccepted?.(this.#options, socket) === true) return;
     if (this.#route === undefined) this.#hold(socket);
     else this.#serve(socket);
   }

@@ -5,7 +5,7 @@ import { type InboundRules, MeshRuntime, SnapshotFeed, type Upstream } from '@li
 import type { LictorClient } from '../client.ts';
 import { ApiError, tokenRefusalOf } from '../errors.ts';
 import { MeshError } from './mesh-error.ts';
-import { WantedUpstreams } from './wanted-upstreams.ts';
+import { UpstreamSubscriptions } from './upstream-subscriptions.ts';
 
 const RESOLVE_TIMEOUT_MS = 15_000;
 const LEFT = 'the program has left the mesh';
@@ -28,7 +28,7 @@ export class AgentLink {
   /** The IDs under which the program's servers are registered. */
   readonly instanceIds = new Set<string>();
   readonly #logger: Logger | undefined;
-  readonly #wanted = new WantedUpstreams((id) => this.#isBusy(id));
+  readonly #subscriptions = new UpstreamSubscriptions((id) => this.#isBusy(id));
   readonly #watchers = new Set<() => void>();
   readonly #feed: SnapshotFeed;
   /** The latest error of the snapshot stream. The next snapshot clears it. */
@@ -60,7 +60,7 @@ export class AgentLink {
         logger,
       },
       {
-        request: () => ({ ProxyID: '', Service: service, Upstreams: this.#wanted.names() }),
+        request: () => ({ ProxyID: '', Service: service, Upstreams: this.#subscriptions.names() }),
         onSnapshot: (snapshot) => this.#update(snapshot),
         onRefused: (reason) => this.runtime.suspend(reason),
         onError: (thrown) => this.#failed(toError(thrown)),
@@ -70,7 +70,7 @@ export class AgentLink {
 
   /** Resolves with the first snapshot. @throws the error of the stream */
   async start(upstreams: readonly UpstreamName[], signal: AbortSignal | undefined): Promise<void> {
-    for (const name of upstreams) this.#wanted.add(name, { isPinned: true });
+    for (const name of upstreams) this.#subscriptions.add(name, { isPinned: true });
     this.#feed.open();
     // A cluster that starts together with the program has no leader and no CA for a moment, so the agent's 5xx answers are retried.
     const retryUntilMs = this.clock.monotonic() + RESOLVE_TIMEOUT_MS;
@@ -98,7 +98,7 @@ export class AgentLink {
 
   /** Returns an upstream that the agent has resolved already, and marks it as recently used. */
   resolved(id: string): Upstream | undefined {
-    return this.#wanted.touch(id) ? this.runtime.upstreams.get(id) : undefined;
+    return this.#subscriptions.touch(id) ? this.runtime.upstreams.get(id) : undefined;
   }
 
   /**
@@ -108,7 +108,7 @@ export class AgentLink {
    */
   async resolve(name: UpstreamName, signal?: AbortSignal, isPinned = false): Promise<Upstream> {
     const id = upstreamId(name);
-    if (!this.isClosed && this.#wanted.add(name, { isPinned })) this.#feed.open();
+    if (!this.isClosed && this.#subscriptions.add(name, { isPinned })) this.#feed.open();
     const timeout = new AbortController();
     const timer = this.clock.setTimer(RESOLVE_TIMEOUT_MS, () => {
       const reason = this.#failure?.message ?? `no answer within ${RESOLVE_TIMEOUT_MS} ms`;

@@ -11,7 +11,7 @@ export interface EncodedHead {
 }
 
 /** The properties of a request that decide how its response is framed, as the client sent them and before any layer changed them. */
-export interface Recipient {
+export interface RequestTraits {
   readonly method: string;
   readonly isHttp11: boolean;
   readonly isUpgrade: boolean;
@@ -40,21 +40,21 @@ export function encodeRequestHead({ method, target, authority, headers, hasBody,
 }
 
 /** @throws InvalidMessage */
-export function encodeResponseHead(status: number, headers: HeaderList, hasBody: boolean, recipient: Recipient): EncodedHead {
+export function encodeResponseHead(status: number, headers: HeaderList, hasBody: boolean, request: RequestTraits): EncodedHead {
   let text = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${encodeFieldLines(headers)}`;
-  if (status === 101 && recipient.isUpgrade) return { text: `${text}${UPGRADE_LINES}\r\n`, framing: 'close', isPersistent: false };
+  if (status === 101 && request.isUpgrade) return { text: `${text}${UPGRADE_LINES}\r\n`, framing: 'close', isPersistent: false };
   if (!Number.isInteger(status) || status < 200 || status > 999) throw new InvalidMessage(`unexpected status ${status}`);
   const length = declaredLength(headers);
   let framing: Framing = 0;
-  if (!endsWithHead(recipient.method, status)) {
-    framing = chooseFraming(hasBody, length, recipient.isHttp11 ? 'chunked' : 'close');
+  if (!endsWithHead(request.method, status)) {
+    framing = chooseFraming(hasBody, length, request.isHttp11 ? 'chunked' : 'close');
     text += framingLine(framing);
   } else if (length !== undefined && status !== 204) {
     text += framingLine(length);
   }
-  const isPersistent = recipient.isPersistent && framing !== 'close';
+  const isPersistent = request.isPersistent && framing !== 'close';
   if (!isPersistent) text += 'connection: close\r\n';
-  else if (!recipient.isHttp11) text += 'connection: keep-alive\r\n';
+  else if (!request.isHttp11) text += 'connection: keep-alive\r\n';
   return { text: `${text}\r\n`, framing, isPersistent };
 }
 

@@ -2,7 +2,7 @@ import type { BodySink, HttpFailure, HttpHandler, HttpRequest, ResponseSink } fr
 import type { HeaderList } from '../http/headers.ts';
 import { failureReply } from '../http/local-reply.ts';
 import type { Decoder } from './decoder.ts';
-import { type EncodedHead, encodeResponseHead, type Recipient } from './encode-head.ts';
+import { type EncodedHead, encodeResponseHead, type RequestTraits } from './encode-head.ts';
 import type { Encoder } from './encoder.ts';
 import type { RequestHead } from './parse-head.ts';
 import { endsWithHead, InvalidMessage } from './syntax.ts';
@@ -20,7 +20,7 @@ export interface ServerLink {
 }
 
 /** One request on an accepted connection. It is the handler's response sink, and does nothing once the exchange is over. */
-export class Http1ServerExchange implements ResponseSink, Recipient {
+export class Http1ServerExchange implements ResponseSink, RequestTraits {
   readonly method: string;
   readonly isHttp11: boolean;
   readonly isUpgrade: boolean;

@@ -40,9 +40,9 @@ export class ClientConnection implements ClientSessionOwner {
 
   send(exchange: ClientExchange): void {
     const { session } = this.#wire;
-    const { isResting } = session;
+    const { isIdleAfterUse } = session;
     this.#deadline.set(NEVER);
-    exchange.start(session.openStream(exchange), isResting);
+    exchange.start(session.openStream(exchange), isIdleAfterUse);
   }
 
   /** Takes no more requests, and closes after the last one. */

@@ -41,7 +41,7 @@ export class ClientExchange implements BodySink, StreamHandler {
   #trailers: HeaderList | undefined;
   #isRequestComplete: boolean;
   #hasHead = false;
-  #followsRest = false;
+  #wasIdle = false;
   #linger: Timer | undefined;
 
   constructor(request: HttpRequest, fields: HeaderList, response: ResponseSink, owner: ExchangeOwner) {
@@ -54,10 +54,10 @@ export class ClientExchange implements BodySink, StreamHandler {
     this.#repeatsLeft = owner.repeatsRefused ? MAX_REPEATS : 0;
   }
 
-  /** `followsRest` says that the connection was idle before this stream, so the server may have closed it meanwhile. */
-  start(stream: Stream, followsRest: boolean): void {
+  /** `wasIdle` says that the connection was idle before this stream, so the server may have closed it meanwhile. */
+  start(stream: Stream, wasIdle: boolean): void {
     this.#stream = stream;
-    this.#followsRest = followsRest;
+    this.#wasIdle = wasIdle;
     stream.sendHead(this.#fields, !this.#hasBody);
     if (!this.#hasBody) return;
     const kept = this.#kept;
@@ -127,7 +127,7 @@ export class ClientExchange implements BodySink, StreamHandler {
   onClose(end: StreamEnd): void {
     this.#linger?.cancel();
     if (this.#response === undefined) return;
-    const failure = failureOf(end, this.#followsRest);
+    const failure = failureOf(end, this.#wasIdle);
     if (this.#hasHead) return this.fail({ kind: 'reset', reason: failure.reason });
     if (failure.kind !== 'refused' || this.#repeatsLeft === 0) return this.fail(failure);
     this.#repeatsLeft--;
@@ -168,8 +168,8 @@ export class ClientExchange implements BodySink, StreamHandler {
   }
 }
 
-function failureOf(end: StreamEnd, followsRest: boolean): HttpFailure {
+function failureOf(end: StreamEnd, wasIdle: boolean): HttpFailure {
   if (end === REFUSED_STREAM) return { kind: 'refused', reason: 'the server has refused the stream' };
-  if (end === 'lost') return { kind: followsRest ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
+  if (end === 'lost') return { kind: wasIdle ? 'stale' : 'reset', reason: 'the connection closed before the response was complete' };
   return { kind: 'reset', reason: `the stream was reset with the HTTP/2 error code ${end}`, isMalformed: end === PROTOCOL_ERROR };
 }

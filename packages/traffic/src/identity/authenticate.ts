@@ -64,7 +64,7 @@ export function authenticate(
     if (certificate === undefined) return refused('peer sent no certificate');
     if (socket.isSessionReused()) return refused('resumed TLS session');
     const peer = verify(certificate.raw, intermediatesOf(certificate), credentials, nowMs, expected);
-    // The SPIFFE verdict comes first, because it gives the more precise reason.
+    // The SPIFFE check comes first, because it gives the more precise reason.
     if (peer.ok && peer.peerName === undefined && !socket.authorized)
       return refused(`certificate chain: ${String(socket.authorizationError)}`);
     return peer;
@@ -97,9 +97,9 @@ function verify(
   nowMs: number,
   expected: readonly SpiffeId[] | undefined,
 ): AuthenticatedPeer | RefusedPeer {
-  const verdict = verifyPeer({ leafDer, intermediatesDer, roots: credentials.bundle, nowMs });
-  if (!verdict.ok) return refused(verdict.reason);
-  const id = verdict.spiffeId;
+  const checked = verifyPeer({ leafDer, intermediatesDer, roots: credentials.bundle, nowMs });
+  if (!checked.ok) return refused(checked.reason);
+  const id = checked.spiffeId;
   const { trustDomain, peers } = credentials;
   const isCallee = expected !== undefined;
   const isOurs = id.trustDomain === trustDomain;
@@ -108,14 +108,14 @@ function verify(
     : (isCallee ? peers.callees : peers.callers).find((each) => each.TrustDomain === id.trustDomain)?.PeerName;
   if (!isOurs && peerName === undefined) return refused(`peer is of trust domain ${id.trustDomain}, not ${trustDomain}`);
   if (isCallee && !expected.some((each) => isExpected(id, each)))
-    return refused(`peer is ${verdict.uri}, not ${expected.map(formatSpiffeId).join(' or ')}`);
-  const isGateway = id.kind === 'mesh-gateway' && (isCallee || verdict.uri === peers.gatewayUri);
-  if (id.kind !== 'service' && !isGateway) return refused(`${verdict.uri} is not a service`);
+    return refused(`peer is ${checked.uri}, not ${expected.map(formatSpiffeId).join(' or ')}`);
+  const isGateway = id.kind === 'mesh-gateway' && (isCallee || checked.uri === peers.gatewayUri);
+  if (id.kind !== 'service' && !isGateway) return refused(`${checked.uri} is not a service`);
   // Intentions match by name only, so a service of the same name in another namespace must not pass for this one.
   if ((id.kind === 'service' && id.namespace !== DEFAULT_NAMESPACE) || id.partition !== DEFAULT_PARTITION)
-    return refused(`${verdict.uri} is of another namespace or partition`);
-  const validUntilMs = Math.min(...verdict.chain.map((certificate) => certificate.notAfterMs));
-  const { uri, serial } = verdict;
+    return refused(`${checked.uri} is of another namespace or partition`);
+  const validUntilMs = Math.min(...checked.chain.map((certificate) => certificate.notAfterMs));
+  const { uri, serial } = checked;
   return {
     ok: true,
     id,

@@ -11,7 +11,7 @@ export class CallQueue {
   readonly #waiting: Counter;
   readonly #active: Counter;
   readonly #isReady: () => boolean;
-  #isInLine = false;
+  #isAwaitingTurn = false;
 
   /** @param active The count of the calls in progress, on which the threads wait */
   constructor(waiting: Counter, active: Counter, isReady: () => boolean) {
@@ -29,7 +29,7 @@ export class CallQueue {
   add(proceed: () => void, limit = Infinity): boolean {
     if (!this.#waiting.tryAdd(limit)) return false;
     this.#calls.add(proceed);
-    this.#standInLine();
+    this.#awaitTurn();
     return true;
   }
 
@@ -49,15 +49,15 @@ export class CallQueue {
       this.delete(proceed);
       proceed();
     }
-    this.#standInLine();
+    this.#awaitTurn();
   }
 
   /** Another thread may have freed a connection before this one stood in line, so the cluster is asked afterwards. */
-  #standInLine(): void {
-    if (this.#calls.size > 0 && !this.#isInLine) {
-      this.#isInLine = true;
+  #awaitTurn(): void {
+    if (this.#calls.size > 0 && !this.#isAwaitingTurn) {
+      this.#isAwaitingTurn = true;
       this.#active.awaitTurn(() => {
-        this.#isInLine = false;
+        this.#isAwaitingTurn = false;
         this.#resume();
       });
     }

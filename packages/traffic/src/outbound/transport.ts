@@ -11,7 +11,7 @@ import type { Credentials } from '../identity/credentials.ts';
 import { usableCredentials } from '../identity/expiry.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
-import { offerVerdict, readVerdict } from '../tls/verdict.ts';
+import { offerAdmission, readAdmission } from '../tls/admission-frame.ts';
 import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
 import { createMixedPool } from './mixed-pool.ts';
 
@@ -32,7 +32,7 @@ export interface HttpTransport {
 
 /** How upstreams reach their instances. */
 export interface Transport<Connection extends Socket = TLSSocket> extends HttpTransport {
-  /** Opens a connection and waits for the destination's verdict on it. It calls `done` once, and never synchronously. */
+  /** Opens a connection and waits for the destination's admission frame. It calls `done` once, and never synchronously. */
   dial(destination: Destination, alpn: readonly string[], done: DialDone<Connection>): void;
 }
 
@@ -75,7 +75,7 @@ export class TlsTransport implements Transport {
     const credentials = this.#credentials();
     if (typeof credentials === 'string') return failLater(credentials);
     const { instance } = destination;
-    const wanted = offerVerdict(alpn);
+    const wanted = offerAdmission(alpn);
     const offer = this.#refusedOffers.get(destination) === wanted.join() ? [] : wanted;
     const onFailure = (failure: DialFailure): void => {
       if (failure.kind !== 'no-alpn' || offer.length === 0) return done(failure);
@@ -102,7 +102,7 @@ export class TlsTransport implements Transport {
         return done({ kind: 'connect', reason: outcome.reason });
       }
       this.#register(outcome);
-      readVerdict(outcome.socket, connectTimeoutMs, clock, (refusal) => {
+      readAdmission(outcome.socket, connectTimeoutMs, clock, (refusal) => {
         if (refusal === undefined) return done(outcome.socket);
         const { code, reason } = refusedBy(instance, refusal);
         if (code === REFUSAL.denied) logger.warn('connection denied', { service: instance.service, reason });
@@ -129,8 +129,8 @@ export class TlsTransport implements Transport {
   /** Checks a new connection again, because the roots may have changed, or traffic may have been suspended, during the handshake. */
   #confirm(dialed: DialedPeer, dialedWith: Credentials): Handshake | DialFailure {
     const { clock, credentials } = this.#deps;
-    const verdict = reauthenticate(dialed.peer, credentials() ?? dialedWith, clock.now());
-    const reason = verdict.ok ? this.refusal() : verdict.reason;
+    const checked = reauthenticate(dialed.peer, credentials() ?? dialedWith, clock.now());
+    const reason = checked.ok ? this.refusal() : checked.reason;
     if (reason === undefined) return { ...dialed, generation: dialedWith.generation };
     dialed.socket.destroy();
     return { kind: 'failed', reason };

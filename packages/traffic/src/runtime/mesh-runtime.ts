@@ -222,8 +222,8 @@ export class MeshRuntime {
    */
   #revokeUntrusted(credentials: Credentials): void {
     this.#closeWhere(({ peer, authenticatedMs }) => {
-      const verdict = reauthenticate(peer, credentials, authenticatedMs);
-      return verdict.ok ? undefined : `CA changed: ${verdict.reason}`;
+      const checked = reauthenticate(peer, credentials, authenticatedMs);
+      return checked.ok ? undefined : `CA changed: ${checked.reason}`;
     });
   }
 

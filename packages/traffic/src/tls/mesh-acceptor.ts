@@ -4,14 +4,14 @@ import { authenticate, type AuthenticatedPeer, type RefusedPeer } from '../ident
 import type { Credentials } from '../identity/credentials.ts';
 import type { Refusal } from '../relay/refusal.ts';
 import { type PlaintextPlan, TlsAcceptor, type TlsAcceptorDeps } from './tls-acceptor.ts';
-import { applicationProtocols, PLAIN_PROTOCOL, sendAcceptance, sendRefusal, VERDICT_PROTOCOL } from './verdict.ts';
+import { applicationProtocols, PLAIN_PROTOCOL, sendAcceptance, sendRefusal, ADMISSION_PROTOCOL } from './admission-frame.ts';
 
 export interface MeshAcceptorDeps extends TlsAcceptorDeps {
   /** Returns the credentials for a new connection, or the reason why none may be accepted. */
   credentials(): Credentials | string;
   /**
-   * Chooses a protocol from an ALPN offer, or returns undefined to ignore the offer. Choosing `VERDICT_PROTOCOL` makes the caller wait for
-   * a verdict.
+   * Chooses a protocol from an ALPN offer, or returns undefined to ignore the offer. Choosing `ADMISSION_PROTOCOL` makes the caller wait for
+   * an admission frame.
    */
   chooseProtocol(offer: readonly string[]): string | undefined;
   /**
@@ -27,11 +27,11 @@ export interface IncomingConnection {
   /** The authenticated caller, or the reason why its certificate is refused. */
   readonly peer: AuthenticatedPeer | RefusedPeer;
   /**
-   * Accepts the connection, and sends the verdict if the caller awaits one.
+   * Accepts the connection, and sends the admission frame if the caller awaits one.
    * @param onSent Called once no write is in progress. Node's HTTP/2 server aborts the process if it takes the socket over any earlier.
    */
   accept(onSent?: () => void): void;
-  /** Closes the connection. A caller that awaits a verdict learns the reason. */
+  /** Closes the connection. A caller that awaits an admission frame learns the reason. */
   refuse(refusal: Refusal): void;
 }
 
@@ -39,7 +39,7 @@ export interface IncomingConnection {
 export class MeshAcceptor {
   readonly #deps: MeshAcceptorDeps;
   readonly #tls: TlsAcceptor;
-  /** The offers of callers that await a verdict, which names the application protocol. */
+  /** The offers of callers that await an admission frame, which names the application protocol. */
   readonly #offers = new WeakMap<TLSSocket, readonly string[]>();
   #options: { readonly credentials: Credentials; readonly withAlpn: TlsOptions; readonly withoutAlpn: TlsOptions } | undefined;
 
@@ -85,7 +85,7 @@ export class MeshAcceptor {
   /** Node cannot ignore an offer during the handshake. Choosing the caller's placeholder means the same to both sides. */
   #answerOffer(socket: TLSSocket, offer: readonly string[]): string | undefined {
     const protocol = this.#deps.chooseProtocol(offer) ?? offer.find((offered) => offered === PLAIN_PROTOCOL);
-    if (protocol === VERDICT_PROTOCOL) this.#offers.set(socket, offer);
+    if (protocol === ADMISSION_PROTOCOL) this.#offers.set(socket, offer);
     return protocol;
   }
 
@@ -97,7 +97,7 @@ export class MeshAcceptor {
         ? ({ ok: false, reason: credentials } as const)
         : authenticate(socket, credentials, this.#deps.clock.now());
     if (socket.alpnProtocol === PLAIN_PROTOCOL) socket.alpnProtocol = false;
-    if (socket.alpnProtocol !== VERDICT_PROTOCOL)
+    if (socket.alpnProtocol !== ADMISSION_PROTOCOL)
       return { socket, peer, accept: (onSent) => onSent?.(), refuse: () => void socket.destroy() };
     const protocol = this.#deps.chooseProtocol(applicationProtocols(this.#offers.get(socket) ?? []));
     socket.alpnProtocol = protocol ?? false;

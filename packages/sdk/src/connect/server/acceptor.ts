@@ -7,7 +7,7 @@ import {
   type OpenStream,
   REFUSAL,
   type Refusal,
-  VERDICT_PROTOCOL,
+  ADMISSION_PROTOCOL,
 } from '@lictor/traffic/internal';
 import type { AgentLink } from '../agent-link.ts';
 import { attachCaller } from './caller.ts';
@@ -54,7 +54,7 @@ export class Acceptor {
   }
 
   #chooseProtocol(offer: readonly string[]): string | undefined {
-    if (offer.includes(VERDICT_PROTOCOL) && !this.#decidesByRequest) return VERDICT_PROTOCOL;
+    if (offer.includes(ADMISSION_PROTOCOL) && !this.#decidesByRequest) return ADMISSION_PROTOCOL;
     return this.#isHttp2 && offer.includes('h2') ? 'h2' : undefined;
   }
 

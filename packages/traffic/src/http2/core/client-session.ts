@@ -43,7 +43,7 @@ export class ClientSession extends Session {
   }
 
   /** Whether the connection has carried streams, and carries none now. */
-  get isResting(): boolean {
+  get isIdleAfterUse(): boolean {
     return this.lastStreamId > 0 && this.streams.size === 0;
   }
 

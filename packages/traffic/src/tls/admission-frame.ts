@@ -4,19 +4,19 @@ import type { Clock } from '@lictor/base';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
 
 /**
- * When both sides agree on this ALPN protocol, the callee first sends a verdict: one frame that says whether it accepts the connection.
- * Without a verdict, a TCP callee can only close the connection, and the caller neither learns which rule denied it nor knows whether to
+ * When both sides agree on this ALPN protocol, the callee first sends an admission frame, which says whether it accepts the connection.
+ * Without it, a TCP callee can only close the connection, and the caller neither learns which rule denied it nor knows whether to
  * try another instance.
  *
  * The frame has a code (1 byte: 0 for an accepted connection, or a `REFUSAL`), a length (2 bytes, big endian) and a text. The text is the
  * reason for a refusal, or else the application protocol that the callee has chosen from the rest of the offer. The application's bytes
  * follow.
  */
-export const VERDICT_PROTOCOL = 'lictor-verdict/1';
+export const ADMISSION_PROTOCOL = 'lictor-verdict/1';
 
 /**
- * A placeholder for an offer without application protocols. Sidecars that predate verdicts choose the first protocol of an unknown offer,
- * so `VERDICT_PROTOCOL` must not come first.
+ * A placeholder for an offer without application protocols. Sidecars that predate this frame choose the first protocol of an unknown offer,
+ * so `ADMISSION_PROTOCOL` must not come first.
  */
 export const PLAIN_PROTOCOL = 'lictor-plain/1';
 
@@ -24,9 +24,9 @@ const ACCEPTED = 0;
 const HEAD_BYTES = 3;
 const MAX_TEXT_BYTES = 4096;
 
-/** Adds the verdict to the application protocols that a caller offers. */
-export function offerVerdict(protocols: readonly string[]): readonly string[] {
-  return [...(protocols.length > 0 ? protocols : [PLAIN_PROTOCOL]), VERDICT_PROTOCOL];
+/** Adds the admission protocol to the application protocols that a caller offers. */
+export function offerAdmission(protocols: readonly string[]): readonly string[] {
+  return [...(protocols.length > 0 ? protocols : [PLAIN_PROTOCOL]), ADMISSION_PROTOCOL];
 }
 
 /** Returns the protocols of an ALPN offer without Lictor's own. */
@@ -44,12 +44,12 @@ export function sendRefusal(socket: Socket, { code, reason }: Refusal): void {
 }
 
 /**
- * Waits for the callee's verdict, if the handshake has agreed on one. After an acceptance, the socket looks as if there had been none: its
+ * Waits for the callee's admission frame, if the handshake has agreed on one. After an acceptance, the socket looks as if there had been none: its
  * `alpnProtocol` is the application's, and its next bytes are the application's. After a refusal, it is closed.
  */
-export function readVerdict(socket: TLSSocket, timeoutMs: number, clock: Clock, done: (refusal: Refusal | undefined) => void): void {
+export function readAdmission(socket: TLSSocket, timeoutMs: number, clock: Clock, done: (refusal: Refusal | undefined) => void): void {
   if (socket.alpnProtocol === PLAIN_PROTOCOL) socket.alpnProtocol = false;
-  if (socket.alpnProtocol !== VERDICT_PROTOCOL) return done(undefined);
+  if (socket.alpnProtocol !== ADMISSION_PROTOCOL) return done(undefined);
   let head: Buffer | null = null;
   const finish = (refusal: Refusal | undefined): void => {
     timer.cancel();

@@ -4,7 +4,7 @@ import { MeshError } from './mesh-error.ts';
 /** The largest number of upstreams that the agent accepts in one snapshot stream. */
 export const MAX_UPSTREAMS = 1024;
 
-interface Wanted {
+interface Subscription {
   readonly name: UpstreamName;
   isPinned: boolean;
   lastUse: number;
@@ -14,8 +14,8 @@ interface Wanted {
  * The upstreams that a program follows. At the agent's limit the least recently used one is evicted, so that mistyped names cannot fill the
  * list for good. Pinned upstreams and those with calls in progress are never evicted.
  */
-export class WantedUpstreams {
-  readonly #byId = new Map<string, Wanted>();
+export class UpstreamSubscriptions {
+  readonly #byId = new Map<string, Subscription>();
   readonly #isBusy: (id: string) => boolean;
   #uses = 0;
 

@@ -1,8 +1,8 @@
 import { seededRandom } from '@lictor/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Balancer } from './deprecated-balancer.ts';
-import type { Instance } from './instance.ts';
+import { Balancer } from './balancer.ts';
+import type { Instance } from '../balancer/instance.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 

@@ -16,7 +16,7 @@ const NAME = 'original-destination';
 const CLUSTER: ClusterName = { cluster: NAME, service: '', subset: '', datacenter: '' };
 
 /** Passes the application's traffic for hosts outside the mesh on to the addresses that it has dialled. */
-export class Outside {
+export class Passthrough {
   readonly stats: ListenerStats;
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;

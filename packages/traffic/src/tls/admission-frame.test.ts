@@ -4,25 +4,25 @@ import type { TLSSocket } from 'node:tls';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { REFUSAL, type Refusal } from '../relay/refusal.ts';
-import { readVerdict, VERDICT_PROTOCOL } from './verdict.ts';
+import { readAdmission, ADMISSION_PROTOCOL } from './admission-frame.ts';
 
 const frame = (code: number, payload: string): Buffer => Buffer.concat([Buffer.of(code, 0, payload.length), Buffer.from(payload)]);
 
 function start() {
   const clock = new FakeClock();
-  const socket = Object.assign(new PassThrough(), { alpnProtocol: VERDICT_PROTOCOL }) as unknown as TLSSocket;
-  return { clock, socket, verdict: new Promise<Refusal | undefined>((resolve) => readVerdict(socket, 5000, clock, resolve)) };
+  const socket = Object.assign(new PassThrough(), { alpnProtocol: ADMISSION_PROTOCOL }) as unknown as TLSSocket;
+  return { clock, socket, outcome: new Promise<Refusal | undefined>((resolve) => readAdmission(socket, 5000, clock, resolve)) };
 }
 
-describe('a verdict', () => {
+describe('an admission frame', () => {
   it.each([1, 4, 100])("that arrives in pieces of %i bytes leaves the application's bytes to the reader", async (size) => {
-    const { socket, verdict, clock } = start();
+    const { socket, outcome, clock } = start();
     const bytes = Buffer.concat([frame(0, 'h2'), Buffer.from('hello')]);
     for (let at = 0; at < bytes.length; at += size) {
       socket.write(bytes.subarray(at, at + size));
       await clock.advance(0);
     }
-    expect([await verdict, socket.alpnProtocol, await text(socket.end())]).toEqual([undefined, 'h2', 'hello']);
+    expect([await outcome, socket.alpnProtocol, await text(socket.end())]).toEqual([undefined, 'h2', 'hello']);
   });
 
   it.each([
@@ -33,14 +33,14 @@ describe('a verdict', () => {
     ['half a text', frame(0, 'h2').subarray(0, 4), { code: REFUSAL.protocol }],
     ['nothing', Buffer.alloc(0), { code: REFUSAL.unavailable }],
   ])('closes the connection after %s', async (_, bytes, refusal) => {
-    const { socket, verdict } = start();
+    const { socket, outcome } = start();
     socket.end(bytes);
-    expect([await verdict, socket.destroyed]).toMatchObject([refusal, true]);
+    expect([await outcome, socket.destroyed]).toMatchObject([refusal, true]);
   });
 
   it('has to arrive in time', async () => {
-    const { clock, verdict } = start();
+    const { clock, outcome } = start();
     await clock.advance(5000);
-    expect(await verdict).toEqual({ code: REFUSAL.unavailable, reason: 'no answer within 5000 ms' });
+    expect(await outcome).toEqual({ code: REFUSAL.unavailable, reason: 'no answer within 5000 ms' });
   });
 });

@@ -1,5 +1,5 @@
 import { longestBackoffMs, type Random, randomInteger } from '@lictor/base';
-import type { Instance, InstanceLoad } from './instance.ts';
+import type { Instance, InstanceLoad } from '../balancer/instance.ts';
 
 /** A failed instance is ejected for this long. The time doubles with each consecutive failure, up to the cap. */
 const EJECTION_BASE_MS = 1000;
