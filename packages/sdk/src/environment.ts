@@ -4,6 +4,7 @@ import { decodeText, TextEncodingError } from '@lictor/protocol/internal';
 import { parseAddress } from './address.ts';
 import { type ClientConfig, createClient, type LictorClient } from './client.ts';
 import { ConfigurationError } from './errors.ts';
+import { codeOf } from './go-errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -80,8 +81,7 @@ export function readTokenFile(path: string): string {
   } catch (error) {
     if (error instanceof TextEncodingError)
       throw new ConfigurationError(`Error loading token file ${path}: ${error.message}`, { cause: error });
-    const detail =
-      error instanceof Error && 'code' in error && error.code === 'ENOENT' ? `open ${path}: no such file or directory` : String(error);
+    const detail = codeOf(error) === 'ENOENT' ? `open ${path}: no such file or directory` : String(error);
     throw new ConfigurationError(`Error loading token file ${path} : ${detail}`, { cause: error });
   }
 }

@@ -4,6 +4,16 @@ import { describeHandshakeError } from '@lictor/pki/tls';
 import type { Address } from './address.ts';
 import type { TransportError } from './errors.ts';
 
+/** Go's texts for the system's errors of a dial. */
+const DIAL_ERRORS = new Map([
+  ['ECONNREFUSED', 'connect: connection refused'],
+  ['ENOENT', 'connect: no such file or directory'],
+  ['EACCES', 'connect: permission denied'],
+  ['EHOSTUNREACH', 'connect: no route to host'],
+  ['ETIMEDOUT', 'i/o timeout'],
+]);
+const LOOKUP_ERRORS = new Set(['ENOTFOUND', 'EAI_AGAIN']);
+
 /** The parts of a request that its error message names. */
 interface NamedRequest {
   readonly method: string;
@@ -26,27 +36,20 @@ export function goTransportMessage(error: unknown, kind: TransportError['kind'],
 
 function reason(error: unknown, kind: TransportError['kind'], dialled: Dialled): string {
   if (kind === 'cancelled') return 'context canceled';
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  const code = codeOf(error);
   const tcp = dialled.isProxy ? 'proxyconnect tcp: dial tcp' : 'dial tcp';
   const dial = dialled.socketPath === undefined ? `${tcp} ${dialled.display}` : `dial unix ${dialled.socketPath}`;
-  switch (code) {
-    case 'ECONNREFUSED':
-      return `${dial}: connect: connection refused`;
-    case 'ENOENT':
-      return `${dial}: connect: no such file or directory`;
-    case 'EACCES':
-      return `${dial}: connect: permission denied`;
-    case 'EHOSTUNREACH':
-      return `${dial}: connect: no route to host`;
-    case 'ENOTFOUND':
-    case 'EAI_AGAIN':
-      return `${tcp}: lookup ${dialled.display.replace(/:\d+$/, '')}: no such host`;
-    case 'ETIMEDOUT':
-      return `${dial}: i/o timeout`;
-    case 'ECONNRESET':
-      // Node reports a response that ended before its first byte as "socket hang up".
-      return error instanceof Error && error.message === 'socket hang up' ? 'EOF' : 'read: connection reset by peer';
-    default:
-      return malformedAnswerText(error) ?? describeHandshakeError(error) ?? messageOf(error);
-  }
+  if (DIAL_ERRORS.has(code)) return `${dial}: ${DIAL_ERRORS.get(code)}`;
+  if (LOOKUP_ERRORS.has(code)) return `${tcp}: lookup ${dialled.display.replace(/:\d+$/, '')}: no such host`;
+  // Node reports a response that ended before its first byte as "socket hang up".
+  if (code === 'ECONNRESET') return messageOf(error) === 'socket hang up' ? 'EOF' : 'read: connection reset by peer';
+  return malformedAnswerText(error) ?? describeHandshakeError(error) ?? messageOf(error);
+}
+
+export function isConnectFailure(error: unknown): boolean {
+  return DIAL_ERRORS.has(codeOf(error)) || LOOKUP_ERRORS.has(codeOf(error));
+}
+
+export function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

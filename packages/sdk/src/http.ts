@@ -205,12 +205,8 @@ export function apiPath(...segments: readonly string[]): string {
 
 /** Returns the path of a key. Its slashes are kept, except for a leading one: the path would have two slashes in a row. */
 export function keyPath(key: string): string {
-  if (key.startsWith('/')) return `/v1/kv/%2F${keySegments(key.slice(1))}`;
-  return `/v1/kv/${keySegments(key)}`;
-}
-
-function keySegments(key: string): string {
-  return key.split('/').map(escapeSegment).join('/');
+  const path = key.split('/').map(escapeSegment).join('/');
+  return `/v1/kv/${path.replace(/^\//, '%2F')}`;
 }
 
 function escapeSegment(segment: string): string {

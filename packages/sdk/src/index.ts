@@ -102,9 +102,9 @@ export { type TxnKvOperation, type TxnOperationRequest, type TxnResponse, txnVal
 export { clientFromEnvironment, configFromEnvironment, type Environment } from './environment.ts';
 export { ApiError, ConfigurationError, isRetryable, TransportError } from './errors.ts';
 export type { HttpClient, RequestOptions, TextAnswer } from './http.ts';
+export type { LockingOptions, LostSignal } from './locks/contender.ts';
 export { LockError } from './locks/lock-error.ts';
 export { Lock, type LockOptions } from './locks/lock.ts';
-export type { LockingOptions, LostSignal } from './locks/options.ts';
 export { Semaphore, type SemaphoreOptions } from './locks/semaphore.ts';
 export type { Answer, QueryMeta, QueryOptions, TokenSource, WriteOptions } from './query.ts';
 export type { TlsOptions } from './tls.ts';

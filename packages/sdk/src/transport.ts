@@ -1,11 +1,11 @@
-import { type AgentOptions, type ClientRequest, Agent as HttpAgent, type IncomingMessage, request as httpRequest } from 'node:http';
+import { Agent as HttpAgent, type AgentOptions, type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { messageOf } from '@lictor/base';
 import { forwardThrough, tunnelThrough, webProxyFor } from '@lictor/base/system';
 import type { Address } from './address.ts';
 import { ConfigurationError, TransportError } from './errors.ts';
-import { goTransportMessage } from './go-errors.ts';
+import { codeOf, goTransportMessage, isConnectFailure } from './go-errors.ts';
 import type { TlsConnectOptions } from './tls.ts';
 
 export type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -176,16 +176,6 @@ function dialledAs(address: Address, proxy: URL | undefined): Address & { readon
   return { ...address, ...(proxy !== undefined && { display: proxy.host }), isProxy: proxy !== undefined };
 }
 
-const CONNECT_FAILURES = new Set(['ECONNREFUSED', 'ENOENT', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ETIMEDOUT', 'EACCES']);
-
-function isConnectFailure(error: unknown): boolean {
-  return CONNECT_FAILURES.has(codeOf(error));
-}
-
 function isReset(error: unknown): boolean {
   return codeOf(error) === 'ECONNRESET' || codeOf(error) === 'EPIPE';
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : '';
 }

@@ -1,5 +1,5 @@
 import type { AclAuthMethod, AclBindingRule, AclLink, AclPolicy, AclRole, AclToken, AclTokenExpansion } from '@lictor/protocol/internal';
-import type { InJson, Sparse } from './in-json.ts';
+import type { InJson, Sparse } from './endpoint-group.ts';
 
 /** Grants the permissions that a service and its sidecar need. */
 export interface ServiceIdentity {

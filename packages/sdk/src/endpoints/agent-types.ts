@@ -1,5 +1,5 @@
 import type { CheckDefinition, HealthCheck, NodeService, schema, ServiceDefinition } from '@lictor/protocol/internal';
-import type { InJson } from './in-json.ts';
+import type { InJson } from './endpoint-group.ts';
 
 /** The fields of an instance that are never omitted. */
 type AlwaysPresent = 'ID' | 'Service' | 'Port' | 'Address' | 'Weights' | 'EnableTagOverride';

@@ -8,7 +8,7 @@ import type {
   ProxySnapshot,
   ProxySnapshotRequest,
 } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient, type Parameters } from '../http.ts';
+import { apiPath, type Parameters } from '../http.ts';
 import { followProxySnapshots } from '../proxy-snapshots.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type {
@@ -20,6 +20,7 @@ import type {
   CheckRegistration,
   ServiceRegistration,
 } from './agent-types.ts';
+import { EndpointGroup } from './endpoint-group.ts';
 
 export interface MembersOptions extends QueryOptions {
   /** Lists the WAN pool, which only a server can answer. Default: false, which lists the LAN pool. */
@@ -32,45 +33,39 @@ export interface MembersOptions extends QueryOptions {
 export type AgentTokenKind = 'default' | 'agent' | 'agent_recovery' | 'replication' | 'config_file_service_registration' | 'dns';
 
 /** /v1/agent */
-export class AgentApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class AgentApi extends EndpointGroup {
   async self(options: QueryOptions = {}): Promise<AgentSelf> {
-    return (await this.#http.query<AgentSelf>(apiPath('agent', 'self'), options)).value;
+    return (await this.http.query<AgentSelf>(apiPath('agent', 'self'), options)).value;
   }
 
   async members(options: MembersOptions = {}): Promise<readonly AgentMember[]> {
     const parameters = { wan: options.wan ? '1' : undefined, segment: options.segment };
-    return (await this.#http.list<AgentMember>(apiPath('agent', 'members'), { ...options, parameters })).value;
+    return (await this.http.list<AgentMember>(apiPath('agent', 'members'), { ...options, parameters })).value;
   }
 
   /** Returns the agent's services by their id. */
   async services(options: QueryOptions = {}): Promise<Readonly<Record<string, AgentService>>> {
-    return (await this.#http.query<Readonly<Record<string, AgentService>>>(apiPath('agent', 'services'), options)).value;
+    return (await this.http.query<Readonly<Record<string, AgentService>>>(apiPath('agent', 'services'), options)).value;
   }
 
   /** Returns one service. It blocks by content hash and not by index: see `watchHash`. */
   service(id: string, options: QueryOptions = {}): Promise<Answer<AgentService>> {
-    return this.#http.query(apiPath('agent', 'service', id), options);
+    return this.http.query(apiPath('agent', 'service', id), options);
   }
 
   /** Returns the state of the proxies that this agent configures. Consul's agents do not have this endpoint. */
   async proxies(options: QueryOptions = {}): Promise<readonly ProxyReport[]> {
-    return (await this.#http.list<ProxyReport>(apiPath('agent', 'lictor', 'proxies'), options)).value;
+    return (await this.http.list<ProxyReport>(apiPath('agent', 'lictor', 'proxies'), options)).value;
   }
 
   /** Checks the agent's datacenter, as `lictor doctor` does. It takes some seconds when agents do not answer. */
   async doctor(options: QueryOptions = {}): Promise<DoctorReport> {
-    return (await this.#http.query<DoctorReport>(apiPath('agent', 'lictor', 'doctor'), options)).value;
+    return (await this.http.query<DoctorReport>(apiPath('agent', 'lictor', 'doctor'), options)).value;
   }
 
   /** Returns the agent's checks by their id. */
   async checks(options: QueryOptions = {}): Promise<Readonly<Record<string, ApiHealthCheck>>> {
-    return (await this.#http.query<Readonly<Record<string, ApiHealthCheck>>>(apiPath('agent', 'checks'), options)).value;
+    return (await this.http.query<Readonly<Record<string, ApiHealthCheck>>>(apiPath('agent', 'checks'), options)).value;
   }
 
   async registerService(
@@ -124,8 +119,8 @@ export class AgentApi {
 
   /** Reloads as `reload` does, and returns the changed keys of the configuration that need a restart. Consul's agents report none. */
   async reloadAndReport(options: WriteOptions = {}): Promise<{ readonly ignoredKeys: readonly string[] }> {
-    const response = await this.#http.stream('PUT', apiPath('agent', 'reload'), options);
-    (await this.#http.expectOk(response)).resume();
+    const response = await this.http.stream('PUT', apiPath('agent', 'reload'), options);
+    (await this.http.expectOk(response)).resume();
     const keys = response.header('x-lictor-ignored-keys');
     return { ignoredKeys: keys ? keys.split(', ') : [] };
   }
@@ -138,17 +133,17 @@ export class AgentApi {
   /** Streams the agent's log lines until `signal` is aborted. */
   async monitor(options: QueryOptions & { readonly logLevel?: string; readonly logJson?: boolean } = {}): Promise<Readable> {
     const parameters = { loglevel: options.logLevel, logjson: options.logJson ? 'true' : undefined };
-    return this.#http.expectOk(await this.#http.stream('GET', apiPath('agent', 'monitor'), { ...options, parameters }));
+    return this.http.expectOk(await this.http.stream('GET', apiPath('agent', 'monitor'), { ...options, parameters }));
   }
 
   /** Returns the CA roots from the agent's cache. Blocks with `index`. */
   connectRoots(options: QueryOptions = {}): Promise<Answer<CaRoots>> {
-    return this.#http.query(apiPath('agent', 'connect', 'ca', 'roots'), options);
+    return this.http.query(apiPath('agent', 'connect', 'ca', 'roots'), options);
   }
 
   /** Returns the service's certificate with its private key. Blocks with `index`. */
   connectLeaf(service: string, options: QueryOptions = {}): Promise<Answer<IssuedCert>> {
-    return this.#http.query(apiPath('agent', 'connect', 'ca', 'leaf', service), options);
+    return this.http.query(apiPath('agent', 'connect', 'ca', 'leaf', service), options);
   }
 
   /**
@@ -157,15 +152,15 @@ export class AgentApi {
    * @throws ApiError | TransportError
    */
   proxySnapshots(request: ProxySnapshotRequest, options: WriteOptions = {}): AsyncIterable<ProxySnapshot> {
-    return followProxySnapshots(this.#http, request, options);
+    return followProxySnapshots(this.http, request, options);
   }
 
   authorize(request: ConnectAuthorizeRequest, options: WriteOptions = {}): Promise<Authorization> {
-    return this.#http.write('POST', apiPath('agent', 'connect', 'authorize'), request, options);
+    return this.http.write('POST', apiPath('agent', 'connect', 'authorize'), request, options);
   }
 
   async #put(segments: readonly string[], options: WriteOptions, parameters: Parameters = {}, body?: unknown): Promise<void> {
-    await this.#http.text('PUT', apiPath('agent', ...segments), {
+    await this.http.text('PUT', apiPath('agent', ...segments), {
       ...options,
       parameters,
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),

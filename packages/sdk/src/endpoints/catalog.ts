@@ -8,10 +8,10 @@ import type {
   ServiceKind,
   Weights,
 } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import type { AgentService } from './agent-types.ts';
-import type { InJson } from './in-json.ts';
+import { EndpointGroup, type InJson } from './endpoint-group.ts';
 
 /** One service instance as /v1/catalog/service returns it, in one object with its node. */
 export interface CatalogService {
@@ -54,38 +54,32 @@ export type Registration = Partial<Omit<RegisterRequest, 'Service' | 'Check' | '
 export type RegistrationCheck = Partial<InJson<HealthCheck, { readonly Definition: Readonly<Record<string, unknown>> }>>;
 
 /** /v1/catalog */
-export class CatalogApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class CatalogApi extends EndpointGroup {
   async datacenters(options: QueryOptions = {}): Promise<readonly string[]> {
-    return (await this.#http.list<string>(apiPath('catalog', 'datacenters'), options)).value;
+    return (await this.http.list<string>(apiPath('catalog', 'datacenters'), options)).value;
   }
 
   nodes(options: QueryOptions = {}): Promise<Answer<readonly Node[]>> {
-    return this.#http.list(apiPath('catalog', 'nodes'), options);
+    return this.http.list(apiPath('catalog', 'nodes'), options);
   }
 
   /** Returns the tags of each service by its name. */
   services(options: QueryOptions = {}): Promise<Answer<Readonly<Record<string, readonly string[]>>>> {
-    return this.#http.query(apiPath('catalog', 'services'), options);
+    return this.http.query(apiPath('catalog', 'services'), options);
   }
 
   service(name: string, options: QueryOptions & { readonly tag?: string } = {}): Promise<Answer<readonly CatalogService[]>> {
-    return this.#http.list(apiPath('catalog', 'service', name), { ...options, parameters: { tag: options.tag } });
+    return this.http.list(apiPath('catalog', 'service', name), { ...options, parameters: { tag: options.tag } });
   }
 
   /** Returns the instances that accept mesh connections for a service: its sidecars and native instances. */
   connect(name: string, options: QueryOptions & { readonly tag?: string } = {}): Promise<Answer<readonly CatalogService[]>> {
-    return this.#http.list(apiPath('catalog', 'connect', name), { ...options, parameters: { tag: options.tag } });
+    return this.http.list(apiPath('catalog', 'connect', name), { ...options, parameters: { tag: options.tag } });
   }
 
   /** Returns a node by name or id; null when it does not exist. */
   node(name: string, options: QueryOptions = {}): Promise<Answer<CatalogNode | null>> {
-    return this.#http.query(apiPath('catalog', 'node', name), options);
+    return this.http.query(apiPath('catalog', 'node', name), options);
   }
 
   /** Like `node`, but returns the services as a list, and supports `mergeCentralConfig`. */
@@ -93,14 +87,14 @@ export class CatalogApi {
     name: string,
     options: QueryOptions = {},
   ): Promise<Answer<{ readonly Node: Node | null; readonly Services: readonly AgentService[] | null } | null>> {
-    return this.#http.query(apiPath('catalog', 'node-services', name), options);
+    return this.http.query(apiPath('catalog', 'node-services', name), options);
   }
 
   async register(registration: Registration, options: WriteOptions = {}): Promise<void> {
-    await this.#http.text('PUT', apiPath('catalog', 'register'), { ...options, body: JSON.stringify(registration) });
+    await this.http.text('PUT', apiPath('catalog', 'register'), { ...options, body: JSON.stringify(registration) });
   }
 
   async deregister(request: Partial<DeregisterRequest>, options: WriteOptions = {}): Promise<void> {
-    await this.#http.text('PUT', apiPath('catalog', 'deregister'), { ...options, body: JSON.stringify(request) });
+    await this.http.text('PUT', apiPath('catalog', 'deregister'), { ...options, body: JSON.stringify(request) });
   }
 }

@@ -16,10 +16,10 @@ import {
   WILDCARD,
 } from '@lictor/protocol/internal';
 import { ApiError } from '../errors.ts';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
 import { ConfigApi } from './config.ts';
-import type { InJson } from './in-json.ts';
+import { EndpointGroup, type InJson } from './endpoint-group.ts';
 
 export type IntentionInput = InJson<
   Readonly<Partial<IntentionRequest>>,
@@ -66,29 +66,23 @@ export interface SuggestOptions extends QueryOptions {
 const INTENTIONS = ['connect', 'intentions'] as const;
 
 /** /v1/connect: the CA and the intentions. */
-export class ConnectApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class ConnectApi extends EndpointGroup {
   caRoots(options: QueryOptions = {}): Promise<Answer<CaRoots>> {
-    return this.#http.query(apiPath('connect', 'ca', 'roots'), options);
+    return this.http.query(apiPath('connect', 'ca', 'roots'), options);
   }
 
   caConfiguration(options: QueryOptions = {}): Promise<Answer<Omit<CaConfiguration, 'ClusterID'>>> {
-    return this.#http.query(apiPath('connect', 'ca', 'configuration'), options);
+    return this.http.query(apiPath('connect', 'ca', 'configuration'), options);
   }
 
   async setCaConfiguration(configuration: CaConfigurationInput, options: WriteOptions = {}): Promise<void> {
-    await this.#http.text('PUT', apiPath('connect', 'ca', 'configuration'), { ...options, body: JSON.stringify(configuration) });
+    await this.http.text('PUT', apiPath('connect', 'ca', 'configuration'), { ...options, body: JSON.stringify(configuration) });
   }
 
   /** Returns which services have called which. Only Lictor has this. */
   traffic({ window, service, source, destination, series, instances, ...options }: TrafficOptions = {}): Promise<Answer<ObservedTraffic>> {
     const parameters = { window, service, source, destination, series: series || undefined, instances: instances || undefined };
-    return this.#http.query(apiPath('connect', 'traffic'), { ...options, parameters });
+    return this.http.query(apiPath('connect', 'traffic'), { ...options, parameters });
   }
 
   /**
@@ -96,7 +90,7 @@ export class ConnectApi {
    * the tap, which ends ten seconds after the last. Only Lictor has this.
    */
   tap(service: string, { source, method, path, status, outcome, ...options }: TapOptions = {}): Promise<Answer<TapPage>> {
-    return this.#http.query(apiPath('connect', 'tap', service), { ...options, parameters: { source, method, path, status, outcome } });
+    return this.http.query(apiPath('connect', 'tap', service), { ...options, parameters: { source, method, path, status, outcome } });
   }
 
   /**
@@ -106,7 +100,7 @@ export class ConnectApi {
    */
   async reportTraffic(report: TrafficReport, options: WriteOptions = {}): Promise<ReportDelivery> {
     try {
-      await this.#http.write('POST', apiPath('agent', 'lictor', 'traffic'), report, options);
+      await this.http.write('POST', apiPath('agent', 'lictor', 'traffic'), report, options);
       return 'taken';
     } catch (error) {
       if (!(error instanceof ApiError) || error.status === 429 || error.status >= 500) throw error;
@@ -115,13 +109,13 @@ export class ConnectApi {
   }
 
   intentions(options: QueryOptions = {}): Promise<Answer<readonly Intention[]>> {
-    return this.#http.list(apiPath(...INTENTIONS), options);
+    return this.http.list(apiPath(...INTENTIONS), options);
   }
 
   /** Returns an intention by its names, `[[partition/]namespace/]name`. Undefined when Consul answers 404, or 400 for an invalid name. */
   async intentionExact(source: string, destination: string, options: QueryOptions = {}): Promise<Answer<Intention | undefined>> {
     try {
-      return await this.#http.find(apiPath(...INTENTIONS, 'exact'), { ...options, parameters: { source, destination } });
+      return await this.http.find(apiPath(...INTENTIONS, 'exact'), { ...options, parameters: { source, destination } });
     } catch (error) {
       if (!isExactUnknown(error)) throw error;
       const { value, meta } = await this.intentions(options);
@@ -132,16 +126,16 @@ export class ConnectApi {
 
   /** Returns an intention that was created through the deprecated endpoints, by its id; undefined when it does not exist. */
   async intentionById(id: string, options: QueryOptions = {}): Promise<Intention | undefined> {
-    return (await this.#http.find<Intention>(apiPath(...INTENTIONS, id), options)).value;
+    return (await this.http.find<Intention>(apiPath(...INTENTIONS, id), options)).value;
   }
 
   /** Creates an intention and returns its id. */
   async createIntention(intention: IntentionInput, options: WriteOptions = {}): Promise<string> {
-    return (await this.#http.write<{ readonly ID: string }>('POST', apiPath(...INTENTIONS), intention, options)).ID;
+    return (await this.http.write<{ readonly ID: string }>('POST', apiPath(...INTENTIONS), intention, options)).ID;
   }
 
   async updateIntention(id: string, intention: IntentionInput, options: WriteOptions = {}): Promise<void> {
-    await this.#http.write('PUT', apiPath(...INTENTIONS, id), intention, options);
+    await this.http.write('PUT', apiPath(...INTENTIONS, id), intention, options);
   }
 
   /** Creates the intention, or replaces the one with the same source and destination. */
@@ -151,7 +145,7 @@ export class ConnectApi {
       destination: qualified(intention.DestinationNS, intention.DestinationName),
     };
     try {
-      await this.#http.write('PUT', apiPath(...INTENTIONS, 'exact'), intention, { ...options, parameters });
+      await this.http.write('PUT', apiPath(...INTENTIONS, 'exact'), intention, { ...options, parameters });
     } catch (error) {
       if (!isExactUnknown(error)) throw error;
       const { value: existing } = await this.intentionExact(parameters.source, parameters.destination, options);
@@ -161,12 +155,12 @@ export class ConnectApi {
   }
 
   async deleteIntention(id: string, options: WriteOptions = {}): Promise<void> {
-    await this.#http.text('DELETE', apiPath(...INTENTIONS, id), options);
+    await this.http.text('DELETE', apiPath(...INTENTIONS, id), options);
   }
 
   async deleteIntentionExact(source: string, destination: string, options: WriteOptions = {}): Promise<void> {
     try {
-      await this.#http.text('DELETE', apiPath(...INTENTIONS, 'exact'), { ...options, parameters: { source, destination } });
+      await this.http.text('DELETE', apiPath(...INTENTIONS, 'exact'), { ...options, parameters: { source, destination } });
     } catch (error) {
       if (!isExactUnknown(error)) throw error;
       const { value: existing } = await this.intentionExact(source, destination, options);
@@ -177,7 +171,7 @@ export class ConnectApi {
   /** Returns the intentions that match `name` as source or destination, highest precedence first. */
   async matchIntentions(by: 'source' | 'destination', name: string, options: QueryOptions = {}): Promise<Answer<readonly Intention[]>> {
     const parameters = { by, name };
-    const { value, meta } = await this.#http.query<Readonly<Record<string, readonly Intention[] | null>>>(apiPath(...INTENTIONS, 'match'), {
+    const { value, meta } = await this.http.query<Readonly<Record<string, readonly Intention[] | null>>>(apiPath(...INTENTIONS, 'match'), {
       ...options,
       parameters,
     });
@@ -193,7 +187,7 @@ export class ConnectApi {
   async intentionCheck(source: string, destination: string, options: QueryOptions = {}): Promise<IntentionCheck> {
     const parameters = { source, destination, 'source-type': 'consul' };
     const path = apiPath(...INTENTIONS, 'check');
-    return (await this.#http.query<IntentionCheck>(path, { ...options, parameters })).value;
+    return (await this.http.query<IntentionCheck>(path, { ...options, parameters })).value;
   }
 
   /** Returns the decision for a connection, or for the request in the options, with its rule. Consul does not have this. */
@@ -203,13 +197,13 @@ export class ConnectApi {
     { method, path, header, ...options }: QueryOptions & RequestSketch = {},
   ): Promise<ExplainedDecision> {
     const parameters = { source, destination, method: method || undefined, path: path || undefined, header };
-    return (await this.#http.query<ExplainedDecision>(apiPath(...INTENTIONS, 'explain'), { ...options, parameters })).value;
+    return (await this.http.query<ExplainedDecision>(apiPath(...INTENTIONS, 'explain'), { ...options, parameters })).value;
   }
 
   /** Returns the intentions that the observed calls need. Consul does not have this. */
   suggestIntentions({ destination, window, ...options }: SuggestOptions = {}): Promise<Answer<IntentionSuggestions>> {
     const parameters = { destination: destination || undefined, window: window || undefined };
-    return this.#http.query(apiPath(...INTENTIONS, 'suggest'), { ...options, parameters });
+    return this.http.query(apiPath(...INTENTIONS, 'suggest'), { ...options, parameters });
   }
 
   /**
@@ -221,7 +215,7 @@ export class ConnectApi {
     const [Kind, Name, field] = isMesh
       ? (['mesh', 'mesh', 'AuditIntentions'] as const)
       : (['service-intentions', destination, 'Audit'] as const);
-    const config = new ConfigApi(this.#http);
+    const config = new ConfigApi(this.http);
     const { value: entry } = await config.find(Kind, Name, options);
     if ((entry?.[field] === true) === isOn) return true;
     const guarded = { ...options, cas: entry?.ModifyIndex ?? 0 };

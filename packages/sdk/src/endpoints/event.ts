@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer';
 import type { FiredEvent } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
-import type { InJson } from './in-json.ts';
+import { EndpointGroup, type InJson } from './endpoint-group.ts';
 
 /** An event as the API returns it, with its payload in base64. */
 export type UserEvent = InJson<FiredEvent, { readonly Payload: string | null; readonly LTime: number }>;
@@ -19,17 +19,11 @@ export interface FireOptions extends WriteOptions {
 }
 
 /** /v1/event */
-export class EventApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class EventApi extends EndpointGroup {
   /** Fires an event and returns its id. */
   async fire(name: string, options: FireOptions = {}): Promise<string> {
     const parameters = { node: options.node || undefined, service: options.service || undefined, tag: options.tag || undefined };
-    const { text } = await this.#http.text('PUT', apiPath('event', 'fire', name), {
+    const { text } = await this.http.text('PUT', apiPath('event', 'fire', name), {
       ...options,
       parameters,
       ...(options.payload === undefined ? {} : { body: options.payload, contentType: 'application/octet-stream' }),
@@ -39,7 +33,7 @@ export class EventApi {
 
   /** Returns the last 256 events that this agent received, oldest first. */
   list(name = '', options: QueryOptions = {}): Promise<Answer<readonly UserEvent[]>> {
-    return this.#http.list(apiPath('event', 'list'), { ...options, parameters: { name: name || undefined } });
+    return this.http.list(apiPath('event', 'list'), { ...options, parameters: { name: name || undefined } });
   }
 }
 

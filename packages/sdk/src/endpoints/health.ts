@@ -1,7 +1,8 @@
 import type { CheckServiceNode } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { Answer, QueryOptions } from '../query.ts';
 import type { ApiHealthCheck } from './agent-types.ts';
+import { EndpointGroup } from './endpoint-group.ts';
 
 export interface HealthServiceOptions extends QueryOptions {
   /** Returns only the instances that have all of these tags. Default: instances with any tags. */
@@ -13,13 +14,7 @@ export interface HealthServiceOptions extends QueryOptions {
 export type ApiCheckServiceNode = Omit<CheckServiceNode, 'Checks'> & { readonly Checks: readonly ApiHealthCheck[] };
 
 /** /v1/health */
-export class HealthApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class HealthApi extends EndpointGroup {
   service(name: string, options: HealthServiceOptions = {}): Promise<Answer<readonly ApiCheckServiceNode[]>> {
     return this.#instances('service', name, options);
   }
@@ -30,20 +25,20 @@ export class HealthApi {
   }
 
   checks(service: string, options: QueryOptions = {}): Promise<Answer<readonly ApiHealthCheck[]>> {
-    return this.#http.list(apiPath('health', 'checks', service), options);
+    return this.http.list(apiPath('health', 'checks', service), options);
   }
 
   node(name: string, options: QueryOptions = {}): Promise<Answer<readonly ApiHealthCheck[]>> {
-    return this.#http.list(apiPath('health', 'node', name), options);
+    return this.http.list(apiPath('health', 'node', name), options);
   }
 
   /** @param state `any`, `passing`, `warning` or `critical` */
   state(state: string, options: QueryOptions = {}): Promise<Answer<readonly ApiHealthCheck[]>> {
-    return this.#http.list(apiPath('health', 'state', state), options);
+    return this.http.list(apiPath('health', 'state', state), options);
   }
 
   #instances(kind: string, name: string, options: HealthServiceOptions): Promise<Answer<readonly ApiCheckServiceNode[]>> {
     const parameters = { passing: options.passingOnly ? '1' : undefined, tag: options.tags ?? [] };
-    return this.#http.list(apiPath('health', kind, name), { ...options, parameters });
+    return this.http.list(apiPath('health', kind, name), { ...options, parameters });
   }
 }

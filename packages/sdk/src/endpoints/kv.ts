@@ -1,8 +1,9 @@
 import { Buffer } from 'node:buffer';
 import type { KvEntry } from '@lictor/protocol/internal';
 import { ConfigurationError } from '../errors.ts';
-import { type HttpClient, keyPath, type Parameters } from '../http.ts';
+import { keyPath, type Parameters } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
+import { EndpointGroup } from './endpoint-group.ts';
 
 export interface KvPutOptions extends WriteOptions {
   /** An unsigned 64-bit integer that is stored with the value, and has no meaning for the store. Default: 0. */
@@ -25,15 +26,9 @@ export interface KvDeleteOptions extends WriteOptions {
 type WireEntry = Omit<KvEntry, 'Value'> & { readonly Value: string | null };
 
 /** /v1/kv */
-export class KvApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class KvApi extends EndpointGroup {
   async get(key: string, options: QueryOptions = {}): Promise<Answer<KvEntry | undefined>> {
-    const { value, meta } = await this.#http.find<readonly WireEntry[]>(keyPath(key), options);
+    const { value, meta } = await this.http.find<readonly WireEntry[]>(keyPath(key), options);
     const entry = value?.[0];
     return { value: entry === undefined ? undefined : decodeEntry(entry), meta };
   }
@@ -60,14 +55,14 @@ export class KvApi {
 
   /** Returns the entries whose key starts with `prefix`, sorted by key. */
   async list(prefix: string, options: QueryOptions = {}): Promise<Answer<readonly KvEntry[]>> {
-    const { value, meta } = await this.#http.find<readonly WireEntry[]>(keyPath(prefix), { ...options, parameters: { recurse: '' } });
+    const { value, meta } = await this.http.find<readonly WireEntry[]>(keyPath(prefix), { ...options, parameters: { recurse: '' } });
     return { value: (value ?? []).map(decodeEntry), meta };
   }
 
   /** Returns the keys that start with `prefix`, truncated after the first `separator` that follows it. */
   async keys(prefix: string, separator = '', options: QueryOptions = {}): Promise<Answer<readonly string[]>> {
     const parameters = { keys: '', ...(separator === '' ? {} : { separator }) };
-    const { value, meta } = await this.#http.find<readonly string[]>(keyPath(prefix), { ...options, parameters });
+    const { value, meta } = await this.http.find<readonly string[]>(keyPath(prefix), { ...options, parameters });
     return { value: value ?? [], meta };
   }
 
@@ -101,7 +96,7 @@ export class KvApi {
     parameters: Parameters,
     body?: string | Uint8Array,
   ): Promise<boolean> {
-    const { text } = await this.#http.text(method, keyPath(key), {
+    const { text } = await this.http.text(method, keyPath(key), {
       ...options,
       parameters,
       ...(body === undefined ? {} : { body, contentType: 'application/octet-stream' }),

@@ -6,9 +6,9 @@ import type {
   RaftConfiguration,
   Secret,
 } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { QueryOptions, WriteOptions } from '../query.ts';
-import type { InJson } from './in-json.ts';
+import { EndpointGroup, type InJson } from './endpoint-group.ts';
 
 export type { RaftConfiguration } from '@lictor/protocol/internal';
 
@@ -86,25 +86,19 @@ export interface KeyringOptions extends WriteOptions {
 }
 
 /** /v1/operator */
-export class OperatorApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class OperatorApi extends EndpointGroup {
   async raftConfiguration(options: QueryOptions = {}): Promise<RaftConfiguration> {
-    return (await this.#http.query<RaftConfiguration>(apiPath('operator', 'raft', 'configuration'), options)).value;
+    return (await this.http.query<RaftConfiguration>(apiPath('operator', 'raft', 'configuration'), options)).value;
   }
 
   async removeRaftPeer(peer: { readonly id: string } | { readonly address: string }, options: WriteOptions = {}): Promise<void> {
-    await this.#http.text('DELETE', apiPath('operator', 'raft', 'peer'), { ...options, parameters: { ...peer } });
+    await this.http.text('DELETE', apiPath('operator', 'raft', 'peer'), { ...options, parameters: { ...peer } });
   }
 
   async transferLeader(id = '', options: WriteOptions = {}): Promise<boolean> {
     const path = apiPath('operator', 'raft', 'transfer-leader');
     return (
-      await this.#http.write<{ readonly Success: boolean }>('POST', path, undefined, { ...options, parameters: { id: id || undefined } })
+      await this.http.write<{ readonly Success: boolean }>('POST', path, undefined, { ...options, parameters: { id: id || undefined } })
     ).Success;
   }
 
@@ -115,7 +109,7 @@ export class OperatorApi {
     ...options
   }: KeyringOptions & { readonly localOnly?: boolean } = {}): Promise<readonly KeyringPool[]> {
     const parameters = { 'relay-factor': relayFactor || undefined, 'local-only': localOnly || undefined };
-    return (await this.#http.list<KeyringPool>(KEYRING, { ...options, parameters })).value;
+    return (await this.http.list<KeyringPool>(KEYRING, { ...options, parameters })).value;
   }
 
   /** Installs a key, in base64, on all members. They encrypt with their present key until `useKey`. */
@@ -134,7 +128,7 @@ export class OperatorApi {
   }
 
   #changeKeys(method: 'POST' | 'PUT' | 'DELETE', key: Secret, { relayFactor, ...options }: KeyringOptions): Promise<void> {
-    return this.#http.write(
+    return this.http.write(
       method,
       KEYRING,
       { Key: key.reveal() },
@@ -144,17 +138,17 @@ export class OperatorApi {
 
   /** Returns the cluster's health. An unhealthy cluster answers 429 with the same body, which is no error here. */
   async autopilotHealth(options: QueryOptions = {}): Promise<AutopilotHealth> {
-    const response = await this.#http.stream('GET', apiPath('operator', 'autopilot', 'health'), options);
-    const body = response.status === 429 ? response.body : await this.#http.expectOk(response);
+    const response = await this.http.stream('GET', apiPath('operator', 'autopilot', 'health'), options);
+    const body = response.status === 429 ? response.body : await this.http.expectOk(response);
     return JSON.parse((await body.toArray()).join('')) as AutopilotHealth;
   }
 
   async autopilotState(options: QueryOptions = {}): Promise<AutopilotState> {
-    return (await this.#http.query<AutopilotState>(apiPath('operator', 'autopilot', 'state'), options)).value;
+    return (await this.http.query<AutopilotState>(apiPath('operator', 'autopilot', 'state'), options)).value;
   }
 
   async autopilotConfiguration(options: QueryOptions = {}): Promise<AutopilotConfiguration> {
-    return (await this.#http.query<AutopilotConfiguration>(AUTOPILOT_CONFIGURATION, options)).value;
+    return (await this.http.query<AutopilotConfiguration>(AUTOPILOT_CONFIGURATION, options)).value;
   }
 
   /**
@@ -165,7 +159,7 @@ export class OperatorApi {
     configuration: Partial<AutopilotConfiguration>,
     options: WriteOptions & { readonly cas?: number } = {},
   ): Promise<boolean> {
-    return this.#http.write('PUT', AUTOPILOT_CONFIGURATION, configuration, { ...options, parameters: { cas: options.cas } });
+    return this.http.write('PUT', AUTOPILOT_CONFIGURATION, configuration, { ...options, parameters: { cas: options.cas } });
   }
 }
 

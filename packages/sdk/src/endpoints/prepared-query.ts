@@ -1,6 +1,7 @@
 import type { PreparedQuery, PreparedQueryResult, PreparedQueryTarget } from '@lictor/protocol/internal';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import type { Answer, QueryOptions, WriteOptions } from '../query.ts';
+import { EndpointGroup } from './endpoint-group.ts';
 import type { ApiCheckServiceNode } from './health.ts';
 
 /**
@@ -32,34 +33,28 @@ export interface ExecuteOptions extends QueryOptions {
 export type PreparedQueryExecution = Omit<PreparedQueryResult, 'Nodes'> & { readonly Nodes: readonly ApiCheckServiceNode[] };
 
 /** /v1/query */
-export class PreparedQueryApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class PreparedQueryApi extends EndpointGroup {
   /** Creates a query and returns its id. */
   async create(query: PreparedQueryInput, options: WriteOptions = {}): Promise<string> {
-    return (await this.#http.write<{ readonly ID: string }>('POST', apiPath('query'), query, options)).ID;
+    return (await this.http.write<{ readonly ID: string }>('POST', apiPath('query'), query, options)).ID;
   }
 
   /** Replaces the whole query. */
   async update(id: string, query: PreparedQueryInput, options: WriteOptions = {}): Promise<void> {
-    await this.#http.write('PUT', apiPath('query', id), query, options);
+    await this.http.write('PUT', apiPath('query', id), query, options);
   }
 
   async delete(id: string, options: WriteOptions = {}): Promise<void> {
-    await this.#http.write('DELETE', apiPath('query', id), undefined, options);
+    await this.http.write('DELETE', apiPath('query', id), undefined, options);
   }
 
   list(options: QueryOptions = {}): Promise<Answer<readonly PreparedQuery[]>> {
-    return this.#http.list(apiPath('query'), options);
+    return this.http.list(apiPath('query'), options);
   }
 
   /** Returns a query; undefined when it does not exist. */
   async get(id: string, options: QueryOptions = {}): Promise<Answer<PreparedQuery | undefined>> {
-    const { value, meta } = await this.#http.find<readonly PreparedQuery[]>(apiPath('query', id), options);
+    const { value, meta } = await this.http.find<readonly PreparedQuery[]>(apiPath('query', id), options);
     return { value: value?.[0], meta };
   }
 
@@ -67,7 +62,7 @@ export class PreparedQueryApi {
   async execute(nameOrId: string, options: ExecuteOptions = {}): Promise<Answer<PreparedQueryExecution>> {
     const { limit, connect, ...query } = options;
     const parameters = { limit, connect: connect === true ? 'true' : undefined };
-    const { value, meta } = await this.#http.query<Execution>(apiPath('query', nameOrId, 'execute'), { ...query, parameters });
+    const { value, meta } = await this.http.query<Execution>(apiPath('query', nameOrId, 'execute'), { ...query, parameters });
     const { Service, DNS, Datacenter, PeerName, Failovers } = value;
     const Nodes = (value.Nodes ?? []).map((node) => ({ ...node, Checks: node.Checks ?? [] }));
     return { value: { Service, Nodes, DNS, Datacenter, PeerName: PeerName ?? '', Failovers }, meta };
@@ -76,7 +71,7 @@ export class PreparedQueryApi {
   /** Returns the query that would be executed, with its template rendered. @throws ApiError with status 404 when it does not exist */
   async explain(nameOrId: string, options: QueryOptions = {}): Promise<Answer<PreparedQuery>> {
     const path = apiPath('query', nameOrId, 'explain');
-    const { value, meta } = await this.#http.query<{ readonly Query: PreparedQuery }>(path, options);
+    const { value, meta } = await this.http.query<{ readonly Query: PreparedQuery }>(path, options);
     return { value: value.Query, meta };
   }
 }

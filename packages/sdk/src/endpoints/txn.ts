@@ -1,9 +1,10 @@
 import { Buffer } from 'node:buffer';
 import type { HealthCheck, KvEntry, Node, NodeService, TXN_CATALOG_VERBS, TXN_KV_VERBS, TxnError } from '@lictor/protocol/internal';
 import { ApiError } from '../errors.ts';
-import { apiPath, type HttpClient } from '../http.ts';
+import { apiPath } from '../http.ts';
 import { parseJson, stringifyJson } from '../json.ts';
 import type { WriteOptions } from '../query.ts';
+import { EndpointGroup } from './endpoint-group.ts';
 
 type CatalogVerb = (typeof TXN_CATALOG_VERBS)[number];
 
@@ -33,20 +34,14 @@ export function txnValue(entry: { readonly Value?: string | null }): KvEntry['Va
 }
 
 /** PUT /v1/txn */
-export class TxnApi {
-  readonly #http: HttpClient;
-
-  constructor(http: HttpClient) {
-    this.#http = http;
-  }
-
+export class TxnApi extends EndpointGroup {
   /** Applies all operations, at most 128, or none. When it was rolled back, `committed` is false and `Errors` says why. */
   async apply(
     operations: readonly TxnOperationRequest[],
     options: WriteOptions = {},
   ): Promise<TxnResponse & { readonly committed: boolean }> {
     try {
-      const { text } = await this.#http.text('PUT', apiPath('txn'), { ...options, body: stringifyJson(operations.map(encode)) });
+      const { text } = await this.http.text('PUT', apiPath('txn'), { ...options, body: stringifyJson(operations.map(encode)) });
       return { ...(parseJson(text) as TxnResponse), committed: true };
     } catch (error) {
       if (error instanceof ApiError && error.status === 409) return { ...(parseJson(error.body) as TxnResponse), committed: false };

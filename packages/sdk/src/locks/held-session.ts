@@ -39,10 +39,6 @@ export class HeldSession {
     while (clock.monotonic() - renewedAtMs <= ttlMs) {
       try {
         await sleep(clock, pauseMs, signal);
-      } catch {
-        return;
-      }
-      try {
         const renewed = await session.renew(this.id, { signal });
         // The session does not exist any more. The monitor of the key reports the lost lock.
         if (renewed === undefined) return;

@@ -1,12 +1,9 @@
 import { sleep } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
-import { LOCK_FLAG, MONITOR_RETRY_MS, RETRY_MS, SESSION_TTL_MS } from './constants.ts';
-import { acquireWithSession, contend } from './contend.ts';
-import type { HeldSession } from './held-session.ts';
+import { LOCK_FLAG, RETRY_MS } from './constants.ts';
+import { Contender, type HoldCheck, type LockingOptions, type LostSignal } from './contender.ts';
 import { LockError, withErrorPrefix } from './lock-error.ts';
-import { monitor } from './monitor.ts';
-import type { LockingOptions, LostSignal } from './options.ts';
 
 export interface LockOptions extends LockingOptions {
   /** The KV key of the lock, which must be the same for every contender. */
@@ -15,50 +12,35 @@ export interface LockOptions extends LockingOptions {
   readonly value?: string | Uint8Array;
 }
 
-interface Holding {
-  readonly session: HeldSession;
-  readonly released: AbortController;
-}
-
 /** A mutual-exclusion lock: a KV entry that is held by a session. It works together with the locks of Consul's Go client. */
 export class Lock {
   readonly #client: LictorClient;
   readonly #options: LockOptions;
-  #holding: Holding | undefined;
+  readonly #contender: Contender;
 
   constructor(client: LictorClient, options: LockOptions) {
     if (options.key === '') throw new LockError('failed', 'missing key');
     this.#client = client;
     this.#options = options;
+    this.#contender = new Contender('Lock', client, options);
   }
 
   /** Waits for the lock. Returns undefined when `signal` is aborted or, with `tryOnce`, the time has passed. @throws LockError */
-  async acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
-    if (this.#holding !== undefined) throw new LockError('held', 'Lock already held');
-    const { sessionName = 'Consul API Lock', sessionTtlMs = SESSION_TTL_MS } = this.#options;
-    const session = await acquireWithSession(this.#client, { Name: sessionName }, sessionTtlMs, (id) => this.#contend(id, signal));
-    return session === undefined ? undefined : this.#hold(session);
+  acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
+    return this.#contender.acquire((id) => this.#contend(id, signal), this.#check);
   }
 
   /** Releases the lock. @throws LockError */
-  async release(): Promise<void> {
-    const holding = this.#holding;
-    if (holding === undefined) throw new LockError('not-held', 'Lock not held');
-    this.#holding = undefined;
-    holding.released.abort();
+  release(): Promise<void> {
     const { key, value = '' } = this.#options;
-    try {
-      await withErrorPrefix('failed to release lock', () =>
-        this.#client.kv.put(key, value, { flags: LOCK_FLAG, release: holding.session.id }),
-      );
-    } finally {
-      await holding.session.end();
-    }
+    return this.#contender.release((id) =>
+      withErrorPrefix('failed to release lock', () => this.#client.kv.put(key, value, { flags: LOCK_FLAG, release: id })),
+    );
   }
 
   /** Deletes the entry. @throws LockError with code `in-use` when the lock is held */
   async destroy(): Promise<void> {
-    if (this.#holding !== undefined) throw new LockError('held', 'Lock already held');
+    this.#contender.assertNotHeld();
     const { value: entry } = await withErrorPrefix('failed to read lock', () => this.#client.kv.get(this.#options.key));
     if (entry === undefined) return;
     checkFlag(entry);
@@ -69,8 +51,8 @@ export class Lock {
 
   #contend(sessionId: string, signal: AbortSignal | undefined): Promise<boolean> {
     const { key, value = '' } = this.#options;
-    const { clock, kv } = this.#client;
-    return contend(clock, this.#options, signal, async (query) => {
+    const { kv } = this.#client;
+    return this.#contender.repeat(signal, async (query) => {
       const read = await withErrorPrefix('failed to read lock', () => kv.get(key, query));
       if (read.value !== undefined) checkFlag(read.value);
       if (read.value?.Session === sessionId) return true;
@@ -91,19 +73,10 @@ export class Lock {
     return 0;
   }
 
-  #hold(session: HeldSession): LostSignal {
-    const { key, monitorRetries = 0, monitorRetryMs = MONITOR_RETRY_MS } = this.#options;
-    const released = new AbortController();
-    const lost = new AbortController();
-    this.#holding = { session, released };
-    void monitor(
-      this.#client,
-      (query) => this.#client.kv.get(key, query),
-      (entry) => entry?.Session === session.id,
-      { retries: monitorRetries, retryMs: monitorRetryMs, signal: released.signal },
-    ).then(() => lost.abort(new LockError('not-held', 'Lock lost')));
-    return lost.signal;
-  }
+  readonly #check: HoldCheck = async (sessionId, query) => {
+    const { value: entry, meta } = await this.#client.kv.get(this.#options.key, query);
+    return entry?.Session === sessionId && meta.index;
+  };
 }
 
 function checkFlag(entry: KvEntry): void {

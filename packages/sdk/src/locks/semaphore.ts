@@ -3,12 +3,9 @@ import { posix } from 'node:path';
 import { messageOf } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
-import { MONITOR_RETRY_MS, SEMAPHORE_FLAG, SEMAPHORE_KEY, SESSION_TTL_MS } from './constants.ts';
-import { acquireWithSession, contend } from './contend.ts';
-import type { HeldSession } from './held-session.ts';
+import { SEMAPHORE_FLAG, SEMAPHORE_KEY } from './constants.ts';
+import { Contender, type HoldCheck, type LockingOptions, type LostSignal } from './contender.ts';
 import { LockError, withErrorPrefix } from './lock-error.ts';
-import { monitor } from './monitor.ts';
-import type { LockingOptions, LostSignal } from './options.ts';
 
 export interface SemaphoreOptions extends LockingOptions {
   /** The KV prefix under which the coordinating entry and one entry for each contender are stored. */
@@ -26,59 +23,44 @@ interface Slots {
   readonly holders: Set<string>;
 }
 
-interface Holding {
-  readonly session: HeldSession;
-  readonly released: AbortController;
-}
-
 /** A semaphore with at most `limit` holders. It works together with the semaphores of Consul's Go client. */
 export class Semaphore {
   readonly #client: LictorClient;
   readonly #options: SemaphoreOptions;
   readonly #key: string;
-  #holding: Holding | undefined;
+  readonly #contender: Contender;
 
   constructor(client: LictorClient, options: SemaphoreOptions) {
     if (options.prefix === '') throw new LockError('failed', 'missing prefix');
     if (!(options.limit > 0)) throw new LockError('failed', 'semaphore limit must be positive');
     this.#client = client;
     this.#options = options;
+    this.#contender = new Contender('Semaphore', client, options);
     this.#key = posix.join(options.prefix, SEMAPHORE_KEY);
   }
 
   /** Waits for a slot. Returns undefined when `signal` is aborted or, with `tryOnce`, the time has passed. @throws LockError */
-  async acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
-    if (this.#holding !== undefined) throw new LockError('held', 'Semaphore already held');
-    const { sessionName = 'Consul API Semaphore', sessionTtlMs = SESSION_TTL_MS } = this.#options;
-    const definition = { Name: sessionName, Behavior: 'delete' } as const;
-    const session = await acquireWithSession(this.#client, definition, sessionTtlMs, (id) => this.#contend(id, signal));
-    return session === undefined ? undefined : this.#hold(session);
+  acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
+    return this.#contender.acquire((id) => this.#contend(id, signal), this.#check);
   }
 
   /** Releases the slot. @throws LockError */
-  async release(): Promise<void> {
-    const holding = this.#holding;
-    if (holding === undefined) throw new LockError('not-held', 'Semaphore not held');
-    this.#holding = undefined;
-    holding.released.abort();
+  release(): Promise<void> {
     const { kv } = this.#client;
-    try {
+    return this.#contender.release(async (sessionId) => {
       for (;;) {
         const { value: entry } = await kv.get(this.#key);
         const slots = decodeSlots(entry, this.#options.limit);
-        if (!slots.holders.has(holding.session.id)) break;
-        slots.holders.delete(holding.session.id);
+        if (!slots.holders.delete(sessionId)) break;
         if (await withErrorPrefix('failed to update lock', () => this.#swap(slots, entry))) break;
       }
-      await kv.delete(posix.join(this.#options.prefix, holding.session.id));
-    } finally {
-      await holding.session.end();
-    }
+      await kv.delete(posix.join(this.#options.prefix, sessionId));
+    });
   }
 
   /** Deletes the coordinating entry. @throws LockError with code `in-use` while a slot is held */
   async destroy(): Promise<void> {
-    if (this.#holding !== undefined) throw new LockError('held', 'Semaphore already held');
+    this.#contender.assertNotHeld();
     const { value: entries } = await withErrorPrefix('failed to read prefix', () => this.#client.kv.list(this.#options.prefix));
     const entry = this.#find(entries);
     if (entry === undefined) return;
@@ -92,13 +74,13 @@ export class Semaphore {
 
   async #contend(sessionId: string, signal: AbortSignal | undefined): Promise<boolean> {
     const { prefix, limit, value = '' } = this.#options;
-    const { clock, kv } = this.#client;
+    const { kv } = this.#client;
     const contender = posix.join(prefix, sessionId);
     const made = await withErrorPrefix('failed to make contender entry', () =>
       kv.put(contender, value, { flags: SEMAPHORE_FLAG, acquire: sessionId }),
     );
     if (!made) throw new LockError('failed', 'failed to make contender entry: the session does not hold it');
-    return contend(clock, this.#options, signal, async (query) => {
+    return this.#contender.repeat(signal, async (query) => {
       const { value: entries, meta } = await withErrorPrefix('failed to read prefix', () => kv.list(prefix, query));
       const entry = this.#find(entries);
       const slots = withoutDeadHolders(decodeSlots(entry, limit), entries);
@@ -123,20 +105,10 @@ export class Semaphore {
     return this.#client.kv.put(this.#key, encodeSlots(slots), { flags: SEMAPHORE_FLAG, cas: previous?.ModifyIndex ?? 0 });
   }
 
-  #hold(session: HeldSession): LostSignal {
-    const { prefix, limit, monitorRetries = 0, monitorRetryMs = MONITOR_RETRY_MS } = this.#options;
-    const released = new AbortController();
-    const lost = new AbortController();
-    this.#holding = { session, released };
-    const isHeld = (entries: readonly KvEntry[]): boolean =>
-      withoutDeadHolders(decodeSlots(this.#find(entries), limit), entries).holders.has(session.id);
-    void monitor(this.#client, (query) => this.#client.kv.list(prefix, query), isHeld, {
-      retries: monitorRetries,
-      retryMs: monitorRetryMs,
-      signal: released.signal,
-    }).then(() => lost.abort(new LockError('not-held', 'Semaphore slot lost')));
-    return lost.signal;
-  }
+  readonly #check: HoldCheck = async (sessionId, query) => {
+    const { value: entries, meta } = await this.#client.kv.list(this.#options.prefix, query);
+    return withoutDeadHolders(decodeSlots(this.#find(entries), this.#options.limit), entries).holders.has(sessionId) && meta.index;
+  };
 }
 
 /** Decodes an entry; one that does not exist has only free slots. @throws LockError */

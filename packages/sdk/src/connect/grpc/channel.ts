@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { messageOf } from '@lictor/base';
+import { memoised, messageOf } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
 import { HTTP2_ONLY_CALLER, type HttpFailure, type HttpHandler, serveHttp2, type Upstream } from '@lictor/traffic/internal';
 import type { AgentLink } from '../agent-link.ts';
@@ -21,7 +21,12 @@ interface Destination {
   readonly loopback: Loopback;
 }
 
-const loopbacks = new WeakMap<AgentLink, Loopback>();
+/** Returns the loopback port that all channels of a mesh share. The port closes with the mesh. */
+const loopbackOf = memoised((link: AgentLink) => {
+  const loopback = new Loopback(link.clock);
+  link.watch(() => link.isClosed && loopback.close());
+  return loopback;
+});
 
 /**
  * Returns the address, the credentials and the options for a client of a service: `new Greeter(...grpcChannel(mesh, 'greeter'))`.
@@ -43,16 +48,6 @@ export function grpcChannel(
     new MeshCredentials(destination),
     { 'grpc.service_config': ROUND_ROBIN, ...options, 'grpc.enable_http_proxy': 0, [DESTINATION]: () => destination },
   ];
-}
-
-/** Returns the loopback port that all channels of a mesh share. The port closes with the mesh. */
-function loopbackOf(link: AgentLink): Loopback {
-  const known = loopbacks.get(link);
-  if (known !== undefined) return known;
-  const loopback = new Loopback(link.clock);
-  loopbacks.set(link, loopback);
-  link.watch(() => link.isClosed && loopback.close());
-  return loopback;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import type { Clock } from '@lictor/base';
+import { type Clock, lazyPromise } from '@lictor/base';
 
 export interface LoopbackAddress {
   readonly host: string;
@@ -29,7 +29,6 @@ export class Loopback {
   readonly #unclaimed = new Map<string, () => Socket>();
   readonly #claims = new Map<string, (socket: Socket) => void>();
   readonly #accepted = new Set<Socket>();
-  #address: Promise<LoopbackAddress> | undefined;
   #isClosed = false;
 
   constructor(clock: Clock) {
@@ -39,12 +38,7 @@ export class Loopback {
   }
 
   /** Opens the port at the first call, and returns its address. @throws the error of `listen`, after which the next call tries again */
-  open(): Promise<LoopbackAddress> {
-    return (this.#address ??= this.#listen().catch((error: unknown) => {
-      this.#address = undefined;
-      throw error;
-    }));
-  }
+  readonly open = lazyPromise(() => this.#listen());
 
   /** Calls back with the accepted end of a connection that this process has made to the port, unless the connection closes first. */
   claim(connected: Socket, onAccepted: (socket: Socket) => void): void {
