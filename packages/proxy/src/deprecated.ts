@@ -15,5 +15,5 @@ export {
 } from './observe/log-file.ts';
 export type {
   /** @deprecated Use `ProxyDeps`. */
-  ProxyPorts,
+  ProxyDeps as ProxyPorts,
 } from './options.ts';

@@ -71,7 +71,4 @@ export interface HostedProxyDeps extends ProxyDeps, ThreadDeps {
   readonly loadOriginalDestination?: (() => ReadOriginalDestination) | undefined;
 }
 
-/** @deprecated Use `ProxyDeps`. */
-export type ProxyPorts = ProxyDeps;
-
 export const DEFAULT_DRAIN_TIMEOUT_MS = 30_000;

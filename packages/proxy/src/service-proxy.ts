@@ -7,7 +7,7 @@ import { ExposedPaths } from './expose/exposed-paths.ts';
 import { GatewayHost } from './gateway/gateway-host.ts';
 import type { HostedProxyDeps, ProxyOptions } from './options.ts';
 import { InboundListeners } from './runtime/inbound-listeners.ts';
-import { allStats, createServiceContext, type ServiceContext } from './runtime/service-context.ts';
+import { createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamListeners } from './runtime/upstream-listeners.ts';
 import type { Shed } from './sockets/shed.ts';
 import { TransparentMode } from './transparent/transparent-mode.ts';
@@ -215,6 +215,7 @@ export class ServiceProxy {
   }
 
   #flush(): void {
-    for (const stats of allStats(this.context)) stats.flush(this.context.deps.metrics);
+    const { inboundStats, upstreamStats, deps } = this.context;
+    for (const stats of [inboundStats, ...upstreamStats.values()]) stats.flush(deps.metrics);
   }
 }

@@ -4,10 +4,6 @@ export {
   messageOf,
 } from '@lictor/base';
 export {
-  /** @deprecated Lictor does not use it. `@lictor/sdk/connect` balances calls by the resolver's policy and the passive health check. */
-  Balancer,
-} from './deprecated/balancer.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   type Instance,
   /** @deprecated Only `Balancer` reports it. */
@@ -16,9 +12,13 @@ export {
   instanceOf,
 } from './balancer/instance.ts';
 export {
+  /** @deprecated Lictor does not use it. `@lictor/sdk/connect` balances calls by the resolver's policy and the passive health check. */
+  Balancer,
+} from './deprecated/balancer.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   createEdgeHandler,
-} from './edge/index.ts';
+} from './deprecated/edge-handler.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type Dial,
@@ -36,19 +36,23 @@ export {
   createHttp1Pool,
   /** @deprecated Only Lictor's own packages need this. */
   type Http1PoolOptions,
+} from './http1/pool.ts';
+export {
   /** @deprecated Use `serveHttp` with `Http2ServerOptions`. */
   type Http1ServerOptions,
   /** @deprecated Use `serveHttp`, which serves both versions of HTTP. */
   serveHttp1,
-} from './http1/index.ts';
+} from './http1/server-connection.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   createHttp2Pool,
   /** @deprecated Only Lictor's own packages need this. */
   type Http2PoolOptions,
+} from './http2/pool.ts';
+export {
   /** @deprecated Use `serveHttp`, which serves both versions of HTTP. */
   serveHttp2,
-} from './http2/index.ts';
+} from './http2/server.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   authenticate,
@@ -86,20 +90,30 @@ export {
 export {
   /** @deprecated Only Lictor's own packages need this. */
   forwardClientCert,
+} from './inbound/client-cert.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   GuardedExchange,
+} from './inbound/guarded-exchange.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  stripInternalHeaders,
+} from './inbound/internal-headers.ts';
+export {
   /** @deprecated Use `@lictor/sdk/connect` to serve in the mesh. */
   InboundRules,
   /** @deprecated Only Lictor's own packages need this. */
   type InboundRulesDeps,
-  /** @deprecated Only Lictor's own packages need this. */
-  InboundSettings,
-  /** @deprecated Only Lictor's own packages need this. */
-  stripInternalHeaders,
-} from './inbound/index.ts';
+} from './inbound/rules.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  type ConnectOptions,
+  InboundSettings,
+} from './inbound/settings.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type TargetStatus,
+} from './outbound/clusters.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   type DialedPeer,
   /** @deprecated Only Lictor's own packages need this. */
@@ -110,19 +124,25 @@ export {
   type DialRequest,
   /** @deprecated Only Lictor's own packages need this. */
   identitiesOf,
+} from './outbound/dial-peer.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   isSafeToRetry,
+} from './outbound/retry-policy.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
-  type TargetStatus,
+  type ConnectOptions,
   /** @deprecated Only Lictor's own packages need this. */
   type Upstream,
+  /** @deprecated Only Lictor's own packages need this. */
+  type UpstreamStatus,
+} from './outbound/upstream.ts';
+export {
   /** @deprecated Use `@lictor/sdk/connect` to call services of the mesh. */
   Upstreams,
   /** @deprecated Only Lictor's own packages need this. */
   type UpstreamsDeps,
-  /** @deprecated Only Lictor's own packages need this. */
-  type UpstreamStatus,
-} from './outbound/index.ts';
+} from './outbound/upstreams.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type ClosedGroup,
@@ -140,6 +160,12 @@ export {
   type EndHandler,
   /** @deprecated Only Lictor's own packages need this. */
   StreamFailure,
+  /** @deprecated Only Lictor's own packages need this. */
+  REFUSAL,
+  /** @deprecated Only Lictor's own packages need this. */
+  type Refusal,
+  /** @deprecated Only Lictor's own packages need this. */
+  type RefusalCode,
 } from './relay/end.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -153,14 +179,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   Outbox,
 } from './relay/outbox.ts';
-export {
-  /** @deprecated Only Lictor's own packages need this. */
-  REFUSAL,
-  /** @deprecated Only Lictor's own packages need this. */
-  type Refusal,
-  /** @deprecated Only Lictor's own packages need this. */
-  type RefusalCode,
-} from './relay/refusal.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type Relay,

@@ -11,6 +11,7 @@ export {
 } from './http/exchange.ts';
 export { getHeader, type HeaderList, removeHeader, setHeader } from './http/headers.ts';
 export { type LocalReply, replyLocally, stack } from './http/local-reply.ts';
-export { type Http2ServerOptions, serveHttp } from './http2/index.ts';
+export { serveHttp } from './http2/serve-http.ts';
+export { type Http2ServerOptions } from './http2/server.ts';
 export type { AuthenticatedPeer } from './identity/authenticate.ts';
 export * from './deprecated.ts';

@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, lazyPromise } from '@lictor/base';
 import {
   type CheckServiceNode,
   connectProxyConfig,
@@ -11,19 +11,23 @@ import {
 } from '@lictor/protocol/internal';
 import { type Answer, type ApiCheckServiceNode, ApiError, apiPath, type LictorClient, type QueryOptions } from '@lictor/sdk';
 import type { ControlPlane, IntentionSet, ProxyRegistration, Read } from './control-plane.ts';
+import { readStream } from './snapshot-control-plane.ts';
+
+/** Whether a connection that no intention matches is allowed. `aclPolicy` is the default policy in the response's header. */
+type DefaultPolicy = (aclPolicy: string) => Promise<boolean>;
 
 /** Any server may answer, so that discovery goes on without a leader. */
 const STALE: QueryOptions = { consistency: 'stale' };
 
 /** Creates the proxy's control plane on the HTTP API of a Lictor or Consul agent. */
 export function createAgentControlPlane(client: LictorClient): ControlPlane {
-  const policy = new DefaultPolicy(client);
+  const allowsByDefault = defaultPolicyOf(client);
   return {
-    readSnapshots: (request) => readSnapshots(client, request),
+    readSnapshots: (request) => readStream((signal) => snapshotsOf(client, request, signal)),
     readRegistration: (proxyId) => readRegistration(client, proxyId),
     readRoots: () => byIndex((options) => client.agent.connectRoots(options)),
     readLeaf: (service) => byIndex((options) => client.agent.connectLeaf(service, options)),
-    readIntentions: (destination) => readIntentions(client, destination, policy),
+    readIntentions: (destination) => readIntentions(client, destination, allowsByDefault),
     readInstances: (service, datacenter) =>
       byIndex(async (options) => {
         const query = { ...STALE, ...options, passingOnly: true, ...(datacenter !== '' && { datacenter }) };
@@ -62,22 +66,14 @@ export function createAgentControlPlane(client: LictorClient): ControlPlane {
   };
 }
 
-/** Adapts the snapshot stream to a `Read`: a call without a cursor opens the stream, and a call with one takes the next snapshot. */
-function readSnapshots(client: LictorClient, request: ProxySnapshotRequest): Read<ProxySnapshot | undefined> {
-  let stream: AsyncIterator<ProxySnapshot, undefined> | undefined;
-  let count = 0;
-  return async (cursor, signal) => {
-    if (cursor === undefined || stream === undefined) {
-      await stream?.return?.();
-      stream = client.agent.proxySnapshots(request, { signal })[Symbol.asyncIterator]();
-    }
-    const { value } = await stream.next().catch((error: unknown) => {
-      const isUnknownPath = error instanceof ApiError && error.status === 404 && !error.body.startsWith('unknown service ID');
-      if (isUnknownPath) return { value: undefined };
-      throw error;
-    });
-    return { value, cursor: String(++count) };
-  };
+/** The stream ends without a snapshot when the agent lacks the endpoint. */
+async function* snapshotsOf(client: LictorClient, request: ProxySnapshotRequest, signal: AbortSignal): AsyncGenerator<ProxySnapshot> {
+  try {
+    yield* client.agent.proxySnapshots(request, { signal });
+  } catch (error) {
+    const isUnknownPath = error instanceof ApiError && error.status === 404 && !error.body.startsWith('unknown service ID');
+    if (!isUnknownPath) throw error;
+  }
 }
 
 /**
@@ -123,11 +119,11 @@ async function executeQuery(
   }
 }
 
-function readIntentions(client: LictorClient, destination: string, policy: DefaultPolicy): Read<IntentionSet> {
+function readIntentions(client: LictorClient, destination: string, allowsByDefault: DefaultPolicy): Read<IntentionSet> {
   return byIndex(async (options) => {
     const { value, meta } = await client.connect.matchIntentions('destination', destination, options);
     const reported = meta.defaultIntentionPolicy;
-    const defaultAllow = reported !== undefined ? reported === 'allow' : await policy.allows(meta.defaultAclPolicy);
+    const defaultAllow = reported !== undefined ? reported === 'allow' : await allowsByDefault(meta.defaultAclPolicy);
     return { value: { intentions: value.map(completeIntention), defaultAllow }, meta };
   });
 }
@@ -140,32 +136,24 @@ function readIntentions(client: LictorClient, destination: string, policy: Defau
  * 2. The ACL default policy in the response header.
  * 3. The agent's ACL settings, because Consul before 1.10 sends no such header.
  */
-class DefaultPolicy {
-  readonly #client: LictorClient;
-  #configured: Promise<{ readonly intentions: string; readonly acl: string }> | undefined;
-
-  constructor(client: LictorClient) {
-    this.#client = client;
-  }
-
-  async allows(aclPolicy: string): Promise<boolean> {
-    this.#configured ??= this.#read();
-    const { intentions, acl } = await this.#configured;
-    return (intentions || aclPolicy || acl) === 'allow';
-  }
-
-  /** Reads the two default policies from the agent's configuration. A policy is empty when it is not set or the token may not read it. */
-  async #read(): Promise<{ readonly intentions: string; readonly acl: string }> {
+function defaultPolicyOf(client: LictorClient): DefaultPolicy {
+  // A policy is empty when it is not set or the token may not read it. The agent is asked again only when it has not answered.
+  const unknown = { intentions: '', acl: '' };
+  const configured = lazyPromise(async () => {
     try {
-      const { DebugConfig: config } = await this.#client.agent.self();
+      const { DebugConfig: config } = await client.agent.self();
       const intentions = config['DefaultIntentionPolicy'];
       const acl = config['ACLsEnabled'] === false ? 'allow' : config['ACLDefaultPolicy'];
       return { intentions: typeof intentions === 'string' ? intentions : '', acl: typeof acl === 'string' ? acl : '' };
     } catch (error) {
-      if (!(error instanceof ApiError)) this.#configured = undefined;
-      return { intentions: '', acl: '' };
+      if (error instanceof ApiError) return unknown;
+      throw error;
     }
-  }
+  });
+  return async (aclPolicy) => {
+    const { intentions, acl } = await configured().catch(() => unknown);
+    return (intentions || aclPolicy || acl) === 'allow';
+  };
 }
 
 /**

@@ -1,15 +1,10 @@
 import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
-import { SnapshotFeed } from '@lictor/traffic/internal';
+import { type SnapshotConsumer, SnapshotFeed } from '@lictor/traffic/internal';
 import type { ControlPlane } from './control-plane.ts';
 import type { WatchDeps } from './watch.ts';
 
-export interface SnapshotEvents {
-  readonly onSnapshot: (snapshot: ProxySnapshot) => void;
-  /** The agent has begun to refuse the token. */
-  readonly onRefused: (reason: string) => void;
-  /** A stream has failed, whatever the cause. */
-  readonly onError: (error: unknown) => void;
+export interface SnapshotEvents extends Omit<SnapshotConsumer, 'request'> {
   /** The agent has no snapshot stream, because it is a Consul agent or one of Lictor's first release. No snapshot follows. */
   onUnsupported(): void;
 }
@@ -35,10 +30,7 @@ export function followSnapshots(
     events.onUnsupported();
   };
   const refusalOf = controlPlane.refusalOf?.bind(controlPlane) ?? tokenRefusalOf;
-  const feed = new SnapshotFeed(
-    { source: { open, refusalOf }, clock, random, logger },
-    { request: () => request, onSnapshot: events.onSnapshot, onRefused: events.onRefused, onError: events.onError },
-  );
+  const feed = new SnapshotFeed({ source: { open, refusalOf }, clock, random, logger }, { ...events, request: () => request });
   signal.addEventListener('abort', () => feed.close(), { once: true });
   feed.open();
 }

@@ -42,48 +42,33 @@ export class SelfRegistrar {
     const { controlPlane, clock, logger } = this.#deps;
     logger.info('stop request received, deregistering');
     for (let attempt = 1; attempt <= DEREGISTER_ATTEMPTS; attempt++) {
-      try {
-        await controlPlane.deregister(this.#registration.id);
-        return;
-      } catch (error) {
-        logger.warn('service deregister failed', { error: messageOf(error) });
-        if (attempt < DEREGISTER_ATTEMPTS) await sleep(clock, DEREGISTER_RETRY_MS);
-      }
+      if (await this.#succeeds('service deregister failed', () => controlPlane.deregister(this.#registration.id))) return;
+      if (attempt < DEREGISTER_ATTEMPTS) await sleep(clock, DEREGISTER_RETRY_MS);
     }
   }
 
   async #run(): Promise<void> {
-    const { clock } = this.#deps;
+    const { controlPlane, clock, logger } = this.#deps;
     const { signal } = this.#abort;
     let registeredMs = Number.NEGATIVE_INFINITY;
     while (!signal.aborted) {
-      if (clock.monotonic() - registeredMs >= RECONCILE_MS) {
-        if (await this.#register()) registeredMs = clock.monotonic();
-      } else {
-        await this.#heartbeat();
+      if (clock.monotonic() - registeredMs < RECONCILE_MS) {
+        await this.#succeeds('heartbeat failed', () => controlPlane.passCheck(this.#registration.checkId));
+      } else if (await this.#succeeds('Failed to register Consul service', () => controlPlane.register(this.#registration))) {
+        logger.info('registered Consul service', { service: this.#registration.id });
+        registeredMs = clock.monotonic();
       }
       await sleep(clock, HEARTBEAT_MS, signal).catch(() => undefined);
     }
   }
 
-  async #register(): Promise<boolean> {
-    const { controlPlane, logger } = this.#deps;
+  async #succeeds(warning: string, call: () => Promise<void>): Promise<boolean> {
     try {
-      await controlPlane.register(this.#registration);
-      logger.info('registered Consul service', { service: this.#registration.id });
+      await call();
       return true;
     } catch (error) {
-      logger.warn('Failed to register Consul service', { error: messageOf(error) });
+      this.#deps.logger.warn(warning, { error: messageOf(error) });
       return false;
-    }
-  }
-
-  async #heartbeat(): Promise<void> {
-    const { controlPlane, logger } = this.#deps;
-    try {
-      await controlPlane.passCheck(this.#registration.checkId);
-    } catch (error) {
-      logger.warn('heartbeat failed', { error: messageOf(error) });
     }
   }
 }

@@ -90,7 +90,8 @@ export class ExposedPort {
   }
 }
 
-const notFound: HttpHandler = (request, response) => replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });
+export const notFound: HttpHandler = (request, response) =>
+  replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });
 
 /** Whether a host may call the path. A configured path is open to all, and an exposed check only to loopback and the agent's address. */
 export function mayCall(

@@ -1,6 +1,16 @@
-import { createHttp1Pool, createHttp2Pool, type Dial, type HttpHandler, type HttpPool } from '@lictor/traffic/internal';
+import type { Clock } from '@lictor/base';
+import {
+  type ApplicationAddress,
+  createHttp1Pool,
+  createHttp2Pool,
+  type Dial,
+  dialApplication,
+  formatAddress,
+  type HttpHandler,
+  type HttpPool,
+} from '@lictor/traffic/internal';
 import { ApplicationExchange } from './application-exchange.ts';
-import type { InboundContext } from './context.ts';
+import type { ApplicationTarget, InboundContext } from './context.ts';
 
 type ApplicationContext = Pick<InboundContext, 'clock' | 'stats' | 'application'>;
 
@@ -53,4 +63,8 @@ export class Application {
     this.#http1.close(reason);
     this.#http2.close(reason);
   }
+}
+
+export function applicationAt(place: ApplicationAddress, timeoutMs: number, clock: Clock): ApplicationTarget {
+  return { address: formatAddress(place), dial: (done) => dialApplication(place, timeoutMs, clock, done) };
 }

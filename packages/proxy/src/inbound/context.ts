@@ -21,7 +21,8 @@ export interface InboundContext {
   readonly registry: StreamRegistry;
   readonly stats: ListenerStats;
   readonly meter: TrafficMeter;
-  readonly rules: Pick<InboundRules, 'tapConnection'>;
+  /** The rules for inbound calls, such as intentions and rate limits, which the service's `MeshRuntime` keeps up to date. */
+  readonly rules: InboundRules;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -54,5 +55,5 @@ export interface ApplicationTarget {
   readonly handle?: HttpHandler;
   /** Replaces the `Host` of requests. */
   readonly authority?: string | undefined;
-  dial(done: DialDone): CancelDial;
+  readonly dial: (done: DialDone) => CancelDial;
 }

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { Clock, Logger, Random, Timer } from '@lictor/base';
+import type { Clock, Timer } from '@lictor/base';
 import { isHttpLike } from '@lictor/mesh/internal';
 import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import {
@@ -8,7 +8,6 @@ import {
   GuardedExchange,
   type HttpHandler,
   type HttpLayer,
-  type InboundRules,
   InboundSettings,
   type ServedConnection,
   serveHttp,
@@ -20,16 +19,6 @@ import { countersOf } from '../observe/listener-stats.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { Application } from './application.ts';
 import type { InboundContext } from './context.ts';
-
-export interface HttpServiceDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  /** The rules for inbound requests, such as intentions and rate limits, which the service's `MeshRuntime` keeps up to date. */
-  readonly rules: InboundRules;
-  /** The outermost layer, for metrics, traces and the access log. */
-  readonly observe: HttpLayer;
-}
 
 export type CountedSocket = Duplex & { readonly bytesRead: number; readonly bytesWritten: number };
 
@@ -46,7 +35,6 @@ const AGE_JITTER = 0.1;
 /** Serves the connections of a service whose protocol is `http`, `http2` or `grpc`. */
 export class HttpService {
   readonly #context: InboundContext;
-  readonly #deps: HttpServiceDeps;
   readonly #settings: InboundSettings;
   readonly #application: Application;
   readonly #connections = new Set<Connection>();
@@ -56,13 +44,13 @@ export class HttpService {
   #maxAgeMs = 0;
   #maxHeaderBytes: number | undefined;
 
-  constructor(context: InboundContext, deps: HttpServiceDeps) {
+  /** @param observe The outermost layer, for metrics, traces and the access log */
+  constructor(context: InboundContext, observe: HttpLayer) {
     this.#context = context;
-    this.#deps = deps;
-    this.#settings = new InboundSettings(deps.logger);
+    this.#settings = new InboundSettings(context.logger);
     this.#application = new Application(context);
     this.#toApplication = this.#application.handle;
-    this.#handle = stack([deps.observe, deps.rules.layer], (request, response) => this.#toApplication(request, response));
+    this.#handle = stack([observe, context.rules.layer], (request, response) => this.#toApplication(request, response));
   }
 
   /** Whether new connections are served as HTTP. */
@@ -116,7 +104,7 @@ export class HttpService {
 
   /** Drains the connections whose caller's certificate has expired. Called every few seconds. */
   tick(): void {
-    const nowMs = this.#deps.clock.now();
+    const nowMs = this.#context.clock.now();
     for (const { caller, served } of this.#connections) if (nowMs > (caller.peer?.validUntilMs ?? nowMs)) served.drain();
   }
 
@@ -135,7 +123,7 @@ export class HttpService {
   }
 
   #timeoutsOf(inbound: InboundSnapshot): HttpLayer[] {
-    const { clock } = this.#deps;
+    const { clock } = this.#context;
     const idleMs = this.#settings.number(inbound, 'local_idle_timeout_ms');
     const requestMs = this.#settings.number(inbound, 'local_request_timeout_ms');
     return [
@@ -145,7 +133,7 @@ export class HttpService {
   }
 
   #limitAge(connection: Connection): void {
-    const { clock, random } = this.#deps;
+    const { clock, random } = this.#context;
     connection.ageTimer?.cancel();
     if (this.#maxAgeMs === 0) return;
     const endMs = connection.openedMs + this.#maxAgeMs * (1 - AGE_JITTER * random.float());

@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { joinHostPort } from '@lictor/base';
 import {
+  ADMISSION_PROTOCOL,
   applicationProtocols,
   type AuthenticatedPeer,
   boundPort,
@@ -12,16 +13,15 @@ import {
   type MeshRuntime,
   REFUSAL,
   SocketEnd,
-  ADMISSION_PROTOCOL,
 } from '@lictor/traffic/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
-import { allClosed } from '../sockets/all-closed.ts';
+import { allClosed, type ListenerAddress, type ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';
-import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
+import { refuseTunnel } from '../tunnel/connection.ts';
 import { LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { CalleeLanes } from './callee-lanes.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
-import { refuseTunnel, serveLane, serveTunnel, type TunnelContext, type TunnelServer } from './tunnel-server.ts';
+import { serveLane, serveTunnel, type TunnelContext, type TunnelServer } from './tunnel-server.ts';
 
 export interface PublicListenerOptions extends ListenerAddress {
   /** Limits open TCP connections, tunnels and unfinished handshakes included. */
@@ -169,7 +169,7 @@ export class PublicListener {
     const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
     this.#context.stats.refused();
     this.#rateLimitedLog.error('failed TLS verification', { error: peer.reason, from });
-    if (isTunnel) refuseTunnel(socket, peer.reason, this.#context);
+    if (isTunnel) refuseTunnel(socket, 'callee', peer.reason, this.#context.clock);
     else connection.refuse({ code: REFUSAL.unauthenticated, reason: peer.reason });
   }
 

@@ -73,7 +73,6 @@ export function serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer, context:
         hasEndedStream = true;
         idleSinceMs = context.clock.monotonic();
       },
-      onRetire: () => undefined,
       onRefuse: (refusal) => context.logger.error('refused by caller', { error: refusal.reason, client: peer.uri }),
       onClosed: (error) => {
         offer?.withdraw();
@@ -112,11 +111,4 @@ function reportProtocolError(error: Error | undefined, peer: AuthenticatedPeer, 
   if (!(error instanceof FrameError)) return;
   context.stats.protocolError();
   context.logger.warn('tunnel closed: protocol error', { error: error.message, client: peer.uri });
-}
-
-/** Refuses a tunnel and tells the caller the reason. */
-export function refuseTunnel(socket: TLSSocket, reason: string, context: Pick<ListenerContext, 'clock'>): void {
-  const nothing = (): void => undefined;
-  const connection = new TunnelConnection(socket, 'callee', { onIdle: nothing, onRetire: nothing, onClosed: nothing }, context.clock);
-  connection.refuse({ code: REFUSAL.unauthenticated, reason });
 }

@@ -5,22 +5,17 @@ interface Family {
   readonly suffix: string;
   readonly type: 'gauge' | 'counter';
   readonly help: string;
-  readonly value: (totals: ListenerTotals) => number;
+  readonly total: keyof ListenerTotals;
 }
 
 const FAMILIES: readonly Family[] = [
-  { suffix: 'conns', type: 'gauge', help: 'Open streams.', value: (totals) => totals.active },
-  { suffix: 'connections_total', type: 'counter', help: 'Streams since the proxy started.', value: (totals) => totals.connections },
-  { suffix: 'refused_total', type: 'counter', help: 'Streams and peers that were refused.', value: (totals) => totals.refused },
-  { suffix: 'failed_total', type: 'counter', help: 'Streams that could not be connected.', value: (totals) => totals.failed },
-  {
-    suffix: 'protocol_errors_total',
-    type: 'counter',
-    help: 'Tunnels that were closed for broken framing.',
-    value: (totals) => totals.protocolErrors,
-  },
-  { suffix: 'rx_bytes_total', type: 'counter', help: 'Bytes received from connecting clients.', value: (totals) => totals.rxBytes },
-  { suffix: 'tx_bytes_total', type: 'counter', help: 'Bytes sent to connecting clients.', value: (totals) => totals.txBytes },
+  { suffix: 'conns', type: 'gauge', help: 'Open streams.', total: 'active' },
+  { suffix: 'connections_total', type: 'counter', help: 'Streams since the proxy started.', total: 'connections' },
+  { suffix: 'refused_total', type: 'counter', help: 'Streams and peers that were refused.', total: 'refused' },
+  { suffix: 'failed_total', type: 'counter', help: 'Streams that could not be connected.', total: 'failed' },
+  { suffix: 'protocol_errors_total', type: 'counter', help: 'Tunnels that were closed for broken framing.', total: 'protocolErrors' },
+  { suffix: 'rx_bytes_total', type: 'counter', help: 'Bytes received from connecting clients.', total: 'rxBytes' },
+  { suffix: 'tx_bytes_total', type: 'counter', help: 'Bytes sent to connecting clients.', total: 'txBytes' },
 ];
 
 /** The parts of a proxy's state from which its connection metrics are read. */
@@ -49,10 +44,10 @@ export function* connectionMetrics(service: MeasuredService, nowMs: number): Gen
 
 function sideMetrics(side: string, all: readonly ListenerStats[]): Metric[] {
   const rows = all.map((stats) => ({ labels: stats.labels, totals: stats.totals() }));
-  return FAMILIES.map(({ suffix, type, help, value }) => ({
+  return FAMILIES.map(({ suffix, type, help, total }) => ({
     name: `lictor_proxy_${side}_${suffix}`,
     type,
     help,
-    samples: rows.map(({ labels, totals }) => ({ labels, value: value(totals) })),
+    samples: rows.map(({ labels, totals }) => ({ labels, value: totals[total] })),
   }));
 }

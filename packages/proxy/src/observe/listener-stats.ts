@@ -12,69 +12,71 @@ export interface ListenerTotals {
   readonly protocolErrors: number;
 }
 
-/**
- * The counters of one listener, under the metric names of Consul's built-in proxy. Relays count bytes in plain fields, and `flush` passes
- * the sums to the metrics, so that no packet waits for a metrics call.
- */
-export class ListenerStats {
-  readonly name: string;
+/** The open streams and the bytes of one series of metrics. The bytes of open streams are read from their relays. */
+export class RelayTotals {
   readonly labels: MetricLabels;
   readonly #open = new Set<RelayCounters>();
-  #connections = 0;
-  #refused = 0;
-  #failed = 0;
-  #protocolErrors = 0;
-  #closedRx = 0;
-  #closedTx = 0;
-  #flushedRx = 0;
-  #flushedTx = 0;
+  readonly #closed: RelayCounters = { forward: 0, backward: 0 };
 
-  /** @param name The metrics' prefix, such as `proxy.web.inbound` in `proxy.web.inbound.conns` */
-  constructor(name: string, labels: MetricLabels) {
-    this.name = name;
+  constructor(labels: MetricLabels) {
     this.labels = labels;
   }
 
+  get active(): number {
+    return this.#open.size;
+  }
+
+  bytes(direction: keyof RelayCounters): number {
+    return this.#open.values().reduce((sum, counters) => sum + counters[direction], this.#closed[direction]);
+  }
+
   opened(counters: RelayCounters): void {
-    this.#connections++;
     this.#open.add(counters);
   }
 
   closed(counters: RelayCounters, lastCounts = counters): void {
     if (!this.#open.delete(counters)) return;
-    this.#closedRx += lastCounts.forward;
-    this.#closedTx += lastCounts.backward;
+    this.#closed.forward += lastCounts.forward;
+    this.#closed.backward += lastCounts.backward;
+  }
+}
+
+/**
+ * The counters of one listener, under the metric names of Consul's built-in proxy. Relays count bytes in plain fields, and `flush` passes
+ * the sums to the metrics, so that no packet waits for a metrics call.
+ */
+export class ListenerStats extends RelayTotals {
+  readonly name: string;
+  readonly #counts = { connections: 0, refused: 0, failed: 0, protocolErrors: 0 };
+  #flushedRx = 0;
+  #flushedTx = 0;
+
+  /** @param name The metrics' prefix, such as `proxy.web.inbound` in `proxy.web.inbound.conns` */
+  constructor(name: string, labels: MetricLabels) {
+    super(labels);
+    this.name = name;
+  }
+
+  override opened(counters: RelayCounters): void {
+    this.#counts.connections++;
+    super.opened(counters);
   }
 
   refused(): void {
-    this.#refused++;
+    this.#counts.refused++;
   }
 
   failed(): void {
-    this.#failed++;
+    this.#counts.failed++;
   }
 
   /** Counts a peer that violated the tunnel's framing. */
   protocolError(): void {
-    this.#protocolErrors++;
+    this.#counts.protocolErrors++;
   }
 
   totals(): ListenerTotals {
-    let rxBytes = this.#closedRx;
-    let txBytes = this.#closedTx;
-    for (const counters of this.#open) {
-      rxBytes += counters.forward;
-      txBytes += counters.backward;
-    }
-    return {
-      connections: this.#connections,
-      active: this.#open.size,
-      rxBytes,
-      txBytes,
-      refused: this.#refused,
-      failed: this.#failed,
-      protocolErrors: this.#protocolErrors,
-    };
+    return { ...this.#counts, active: this.active, rxBytes: this.bytes('forward'), txBytes: this.bytes('backward') };
   }
 
   flush(metrics: Metrics): void {

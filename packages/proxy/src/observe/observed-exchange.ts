@@ -1,7 +1,7 @@
 import type { Clock } from '@lictor/base';
 import {
   type BodySink,
-  getHeader,
+  grpcStatusOf,
   type HeaderList,
   type HttpFailure,
   type HttpHandler,
@@ -89,8 +89,7 @@ export class ObservedExchange implements ResponseSink {
   }
 
   get grpcStatus(): number | undefined {
-    const text = getHeader(this.trailers, 'grpc-status') ?? getHeader(this.responseHeaders, 'grpc-status');
-    return text !== undefined && /^\d{1,2}$/.test(text) ? Number(text) : undefined;
+    return grpcStatusOf(this);
   }
 
   sendTo(next: HttpHandler): BodySink {

@@ -2,7 +2,8 @@ import type { MetricLabels } from '@lictor/base';
 import type { Metric } from '@lictor/base/telemetry';
 import type { ClusterName, RelayCounters } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
-import { MAX_TALLIES, OTHER } from './request-stats.ts';
+import { RelayTotals } from './listener-stats.ts';
+import { MAX_TALLIES, OTHER } from './request-metrics.ts';
 
 /** The destination of a listener. A service that is imported from a cluster peer is labelled by that peer instead of a datacenter. */
 export interface ListenerUpstream {
@@ -101,35 +102,10 @@ export class CountedStream {
   }
 }
 
-/** The totals of the streams that have the same labels. The bytes of open streams are read from their relays. */
-class StreamTally {
-  readonly labels: MetricLabels;
+/** The totals of the streams that have the same labels. */
+class StreamTally extends RelayTotals {
   total = 0;
   failed = 0;
-  readonly #open = new Set<RelayCounters>();
-  readonly #closed: RelayCounters = { forward: 0, backward: 0 };
-
-  constructor(labels: MetricLabels) {
-    this.labels = labels;
-  }
-
-  get active(): number {
-    return this.#open.size;
-  }
-
-  bytes(direction: keyof RelayCounters): number {
-    return this.#open.values().reduce((sum, counters) => sum + counters[direction], this.#closed[direction]);
-  }
-
-  opened(counters: RelayCounters): void {
-    this.#open.add(counters);
-  }
-
-  closed(counters: RelayCounters): void {
-    if (!this.#open.delete(counters)) return;
-    this.#closed.forward += counters.forward;
-    this.#closed.backward += counters.backward;
-  }
 }
 
 function tallyOf(tallies: Map<string, StreamTally>, key: string, labels: () => MetricLabels): StreamTally {

@@ -2,7 +2,7 @@ import { DISCARD, type HttpRequest, replyLocally, type ResponseSink } from '@lic
 import { describe, expect, it } from 'vitest';
 import { answer, callerOf, TestTelemetry } from '../testing/telemetry.ts';
 import { MAX_PLAINTEXT_CALLERS } from './plaintext-callers.ts';
-import { MAX_STATUS_CODES, MAX_TALLIES } from './request-stats.ts';
+import { MAX_STATUS_CODES, MAX_TALLIES } from './request-metrics.ts';
 
 /** Sends a request that the test answers itself. */
 function begin(web: TestTelemetry, fields: Partial<HttpRequest> = {}) {

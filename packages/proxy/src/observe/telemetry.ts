@@ -11,8 +11,7 @@ import { type Direction, type ExchangeObserver, ObservedExchange } from './obser
 import { OtlpExport } from './otlp-export.ts';
 import { type Environment, parseOtlpSettings } from './otlp-settings.ts';
 import { PlaintextCallers } from './plaintext-callers.ts';
-import { RequestMetrics } from './request-metrics.ts';
-import type { ListenerRequests } from './request-stats.ts';
+import { type ListenerRequests, RequestMetrics } from './request-metrics.ts';
 import { StreamMetrics } from './stream-metrics.ts';
 
 /** How long a stopping proxy waits for its last exports and log lines to be written. */

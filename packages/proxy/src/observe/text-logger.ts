@@ -16,46 +16,24 @@ export interface TextLoggerOptions {
 
 /** Creates a logger that writes the text or JSON format of HashiCorp's hclog, as Consul does. */
 export function createTextLogger(options: TextLoggerOptions): Logger {
-  return new TextLogger(options, {});
+  return loggerWith(options, {});
 }
 
-class TextLogger implements Logger {
-  readonly #options: TextLoggerOptions;
-  readonly #fields: LogFields;
-  readonly #threshold: number;
-
-  constructor(options: TextLoggerOptions, fields: LogFields) {
-    this.#options = options;
-    this.#fields = fields;
-    this.#threshold = LOG_LEVELS.indexOf(options.level);
-  }
-
-  trace(message: string, fields?: LogFields): void {
-    this.#write('trace', message, fields);
-  }
-  debug(message: string, fields?: LogFields): void {
-    this.#write('debug', message, fields);
-  }
-  info(message: string, fields?: LogFields): void {
-    this.#write('info', message, fields);
-  }
-  warn(message: string, fields?: LogFields): void {
-    this.#write('warn', message, fields);
-  }
-  error(message: string, fields?: LogFields): void {
-    this.#write('error', message, fields);
-  }
-  named(name: string): Logger {
-    return new TextLogger({ ...this.#options, name: `${this.#options.name}.${name}` }, this.#fields);
-  }
-  with(fields: LogFields): Logger {
-    return new TextLogger(this.#options, { ...this.#fields, ...fields });
-  }
-
-  #write(level: LogLevel, message: string, fields: LogFields = {}): void {
-    if (LOG_LEVELS.indexOf(level) < this.#threshold) return;
-    const { json, name, clock, writeLine } = this.#options;
-    const record = { timeMs: clock.now(), level, module: name, message, fields: { ...this.#fields, ...fields } };
+function loggerWith(options: TextLoggerOptions, bound: LogFields): Logger {
+  const { json, name: module, clock, writeLine } = options;
+  const threshold = LOG_LEVELS.indexOf(options.level);
+  const at = (level: LogLevel) => (message: string, fields?: LogFields) => {
+    if (LOG_LEVELS.indexOf(level) < threshold) return;
+    const record = { timeMs: clock.now(), level, module, message, fields: { ...bound, ...fields } };
     writeLine(json ? formatLogJson(record) : formatLogText(record));
-  }
+  };
+  return {
+    trace: at('trace'),
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    named: (name) => loggerWith({ ...options, name: `${module}.${name}` }, bound),
+    with: (fields) => loggerWith(options, { ...bound, ...fields }),
+  };
 }

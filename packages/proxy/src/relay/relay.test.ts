@@ -86,13 +86,12 @@ describe('two sidecars', () => {
     await harness.destination('socat', port);
     const web = await harness.source('web', 'socat');
     const client = new TestClient(web.upstreamPort);
-    await once(client.socket, 'connect');
+    await until(() => application !== undefined && web.proxy.openStreams === 1);
     const block = Buffer.alloc(1024 * 1024);
     let accepted = 0;
     // The buffers of the kernel and of the proxies take some blocks. Then the writer must be paused.
     while (accepted < 256 && (await writes(client.socket, block))) accepted++;
     expect(accepted).toBeLessThan(64);
-    await until(() => application !== undefined);
     application?.resume();
     await until(() => client.socket.writableLength === 0);
   });
@@ -113,10 +112,14 @@ describe('two sidecars', () => {
   });
 });
 
-/** Returns whether the kernel accepts the block soon. */
+/**
+ * Returns whether the kernel accepts the block. Both proxies run in this thread, and one that reads at all does so in each turn of the
+ * event loop, so the wait is counted in turns and does not depend on the machine's speed.
+ */
 async function writes(socket: Socket, block: Buffer): Promise<boolean> {
-  const written = new Promise<boolean>((resolve) => socket.write(block, () => resolve(true)));
-  return Promise.race([written, new Promise<boolean>((resolve) => setTimeout(resolve, 300, false))]);
+  socket.write(block);
+  for (let turn = 0; turn < 10_000 && socket.writableLength > 0; turn++) await new Promise((resolve) => setImmediate(resolve));
+  return socket.writableLength === 0;
 }
 
 async function pour(socket: Socket, block: Buffer, rounds: number): Promise<void> {

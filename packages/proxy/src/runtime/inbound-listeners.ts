@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/base';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { dialApplication, formatAddress, type MeshRuntime } from '@lictor/traffic/internal';
+import { formatAddress, type MeshRuntime } from '@lictor/traffic/internal';
 import type { PublicListenerChange } from '../config/diff.ts';
 import { allowsLanes, maxInboundConnections } from '../config/from-registration.ts';
 import { DEFAULTS, type PublicListenerConfig } from '../config/types.ts';
+import { applicationAt } from '../inbound/application.ts';
 import type { ApplicationTarget, InboundContext } from '../inbound/context.ts';
 import { HttpService } from '../inbound/http-service.ts';
 import { PublicListener } from '../inbound/public-listener.ts';
@@ -69,8 +70,7 @@ export class InboundListeners {
       allowsLanes: () => allowsLanes(this.#snapshot?.Inbound.Config),
       reportPlaintextCaller: (host) => context.telemetry.recordPlaintextCaller(host),
     };
-    const observe = context.telemetry.layer('inbound', service);
-    this.#http = new HttpService(this.#inbound, { clock, random, logger: this.#inbound.logger, observe, rules: mesh.rules });
+    this.#http = new HttpService(this.#inbound, context.telemetry.layer('inbound', service));
     mesh.observe({
       onCredentials: () => this.#listener?.retireTunnels(),
       onRevocation: () => this.#listener?.closeIdleTunnels((peer) => mesh.admit(peer)?.allowed === false),
@@ -180,8 +180,7 @@ export class InboundListeners {
 
 function localApplication(config: PublicListenerConfig | undefined, clock: Clock): ApplicationTarget {
   const { applicationHost: host = '', applicationPort: port = 0, applicationSocketPath: path, localConnectTimeoutMs = 0 } = config ?? {};
-  const place = { host, port, ...(path !== undefined && { path }) };
-  return { address: formatAddress(place), dial: (done) => dialApplication(place, localConnectTimeoutMs, clock, done) };
+  return applicationAt({ host, port, ...(path !== undefined && { path }) }, localConnectTimeoutMs, clock);
 }
 
 function hasExtensions(snapshot: ProxySnapshot | undefined): boolean {

@@ -99,7 +99,3 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     isDraining: false,
   };
 }
-
-export function allStats(context: ServiceContext): readonly ListenerStats[] {
-  return [context.inboundStats, ...context.upstreamStats.values()];
-}

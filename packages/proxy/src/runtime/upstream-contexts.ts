@@ -2,7 +2,7 @@ import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import type { UpstreamConfig } from '../config/types.ts';
 import { ListenerStats } from '../observe/listener-stats.ts';
 import type { ListenerUpstream } from '../observe/stream-metrics.ts';
-import type { UpstreamContext } from '../upstream/context.ts';
+import type { UpstreamContext } from '../upstream/relay-upstream.ts';
 import type { ServiceContext } from './service-context.ts';
 
 type NamedUpstream = Pick<UpstreamConfig, 'destinationType' | 'service' | 'datacenter' | 'peer'>;

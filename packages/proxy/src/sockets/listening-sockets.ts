@@ -29,3 +29,8 @@ export const OWN_SOCKETS: ListeningSockets = { listen, isShared: () => false };
 export function listenerKey({ purpose, host, port }: ListenerAddress): string {
   return `${purpose} ${host} ${port}`;
 }
+
+/** Resolves when the sockets that are open now have closed. */
+export async function allClosed(sockets: Iterable<Socket>): Promise<void> {
+  await Promise.all([...sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+}

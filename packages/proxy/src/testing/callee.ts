@@ -7,14 +7,14 @@ import {
   type RequestListener,
   type RequestOptions,
 } from 'node:http';
-import type { Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
 import { silentMetrics } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
-import { intentionsOfEntry, parseConfigEntry } from '@lictor/mesh/internal';
-import type { InboundSnapshot, Intention, ProxySnapshot } from '@lictor/protocol/internal';
+import { compileChain, intentionsOfEntry, parseConfigEntry } from '@lictor/mesh/internal';
+import type { InboundSnapshot, Intention, ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { onTestFinished } from 'vitest';
 import type { AccessRecord } from '../observe/access-log.ts';
 import type { ProxyOptions } from '../options.ts';
@@ -29,6 +29,12 @@ export interface Answer {
 }
 
 export type CallOptions = RequestOptions & { readonly body?: string; readonly from?: string };
+
+export interface ApiPlan {
+  readonly protocol?: string;
+  readonly config?: UpstreamSnapshot['Config'];
+  readonly destination?: object;
+}
 
 const OPEN_HTTP: InboundSnapshot = {
   Protocol: 'http',
@@ -164,4 +170,28 @@ export function fromWeb(source: object, entry: object = {}): Intention[] {
 
 export function denyWeb(HTTP: object): Intention[] {
   return fromWeb({ Permissions: [{ Action: 'deny', HTTP }] });
+}
+
+export function apiUpstreamOf({ protocol = 'http', config = {}, destination }: ApiPlan, callee: Callee): UpstreamSnapshot {
+  const entries = [
+    { Kind: 'service-defaults', Protocol: protocol },
+    ...(destination === undefined ? [] : [{ Kind: 'service-router', Routes: [{ Destination: destination }] }]),
+  ].map((entry) => parseConfigEntry({ Name: 'api', ...entry }));
+  const { trustDomain } = callee.harness.authority;
+  const Chain = compileChain({
+    service: 'api',
+    datacenter: 'dc1',
+    trustDomain,
+    lookUp: (kind) => entries.find(({ Kind }) => Kind === kind),
+  });
+  const endpoint = { ID: 'api', Host: '127.0.0.1', Port: callee.port, Service: 'api', Datacenter: 'dc1', Weight: 1 };
+  return { Chain, Endpoints: { 'api.default.default.dc1': [endpoint] }, Config: config, Mirror: '', Error: '' };
+}
+
+/** Connects to a port on loopback until the test ends. */
+export async function dialForTest(port: number): Promise<Socket> {
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+  onTestFinished(() => void socket.destroy());
+  await once(socket, 'connect');
+  return socket;
 }

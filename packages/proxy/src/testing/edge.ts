@@ -1,11 +1,10 @@
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { freePort } from '@lictor/base/system';
-import { compileChain, edgeUpstreamId, parseConfigEntry } from '@lictor/mesh/internal';
+import { edgeUpstreamId } from '@lictor/mesh/internal';
 import { connectProxyConfig, decode, type EdgeListener, type ProxySnapshot } from '@lictor/protocol/internal';
 import { onTestFinished } from 'vitest';
 import { ServiceProxy } from '../service-proxy.ts';
-import { Callee } from './callee.ts';
+import { apiUpstreamOf, Callee, dialForTest } from './callee.ts';
 
 const Host = '127.0.0.1';
 const ALL_TO_API: Omit<EdgeListener, 'Port'> = {
@@ -29,12 +28,7 @@ export async function startEdge(listener: Partial<EdgeListener> = {}, Config: Re
     const Edge = { Leaf: base.Leaf, Problems: [], Listeners: listeners.map((fields) => ({ ...ALL_TO_API, Port: port, ...fields })) };
     runtime.update({ ...base, Gateway: { Addresses: [{ Name: 'default', Host, Port: 0 }], Terminated: [], Passthroughs: [], Edge } });
   };
-  const dial = async (to = port): Promise<Socket> => {
-    const socket = connect(to, Host).on('error', () => undefined);
-    onTestFinished(() => void socket.destroy());
-    await once(socket, 'connect');
-    return socket;
-  };
+  const dial = (to = port): Promise<Socket> => dialForTest(to);
   setListeners(listener);
   await ready.promise;
   return { callee, runtime, setListeners, dial, clock: callee.clock, report: () => runtime.context.gatewayReport?.() };
@@ -43,16 +37,12 @@ export async function startEdge(listener: Partial<EdgeListener> = {}, Config: Re
 async function snapshotBefore(callee: Callee, Config: Record<string, unknown>): Promise<ProxySnapshot> {
   const { authority } = callee.harness;
   const theirs = callee.runtime.context.snapshot as ProxySnapshot;
-  const defaults = parseConfigEntry({ Kind: 'service-defaults', Name: 'api', Protocol: 'http' });
-  const lookUp = (kind: string) => (kind === defaults.Kind ? defaults : undefined);
-  const Chain = compileChain({ service: 'api', datacenter: 'dc1', trustDomain: authority.trustDomain, lookUp });
-  const Endpoints = { 'api.default.default.dc1': [{ ID: 'api', Host, Port: callee.port, Service: 'api', Datacenter: 'dc1', Weight: 1 }] };
   return {
     ...theirs,
     Service: 'edge',
     Registration: { ID: 'edge', Kind: 'api-gateway', Address: Host, Port: 0, Proxy: decode(connectProxyConfig, {}) },
     Leaf: await authority.issue({ service: 'edge' }),
     Inbound: { ...theirs.Inbound, Config },
-    Upstreams: { [edgeUpstreamId('api')]: { Chain, Endpoints, Config: {}, Mirror: '', Error: '' } },
+    Upstreams: { [edgeUpstreamId('api')]: apiUpstreamOf({}, callee) },
   };
 }

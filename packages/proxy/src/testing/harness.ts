@@ -4,7 +4,9 @@ import { silentMetrics } from '@lictor/base';
 import { freePort, systemClock, systemRandom } from '@lictor/base/system';
 import { MemoryLogger } from '@lictor/base/testing';
 import { type CheckServiceNode, connectProxyConfig, decode } from '@lictor/protocol/internal';
+import { boundPort } from '@lictor/traffic/internal';
 import { DEFAULTS, type ProxyConfig } from '../config/types.ts';
+import { parseUpstreamFlag } from '../config/upstream-flag.ts';
 import type { ProxyDeps, ProxyOptions } from '../options.ts';
 import { createProxy, type Proxy } from '../proxy.ts';
 import { type Authority, createAuthority } from './authority.ts';
@@ -55,7 +57,7 @@ export class Harness {
       server.close();
       for (const socket of sockets) socket.destroy();
     });
-    return portOf(server);
+    return boundPort(server, 0);
   }
 
   echo(): Promise<number> {
@@ -131,23 +133,7 @@ export function publicListener(applicationPort: number): NonNullable<ProxyConfig
 }
 
 export function upstreamTo(service: string, port: number): ProxyConfig['upstreams'][number] {
-  return {
-    destinationType: 'service',
-    service,
-    namespace: 'default',
-    datacenter: '',
-    host: '127.0.0.1',
-    port,
-    socketPath: '',
-    connectTimeoutMs: DEFAULTS.connectTimeoutMs,
-    maxConnections: DEFAULTS.maxConnections,
-  };
-}
-
-function portOf(server: Server): number {
-  const address = server.address();
-  if (address === null || typeof address === 'string') throw new Error('server does not listen');
-  return address.port;
+  return { ...parseUpstreamFlag('service:0'), service, port };
 }
 
 /** Creates the catalog entry of a sidecar on loopback, with the fields that a proxy reads. */

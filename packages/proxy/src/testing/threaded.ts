@@ -1,10 +1,8 @@
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { silentMetrics } from '@lictor/base';
 import { freePort, systemClock, systemRandom } from '@lictor/base/system';
 import { MemoryLogger } from '@lictor/base/testing';
-import { compileChain, parseConfigEntry } from '@lictor/mesh/internal';
-import type { ProxySnapshot, TrafficReport, UpstreamSnapshot } from '@lictor/protocol/internal';
+import type { ProxySnapshot, TrafficReport } from '@lictor/protocol/internal';
 import { ApiError } from '@lictor/sdk';
 import { until } from '@lictor/test-kit';
 import { onTestFinished } from 'vitest';
@@ -14,17 +12,11 @@ import { prometheusText } from '../observe/admin-endpoint.ts';
 import type { ObservedService } from '../observe/status.ts';
 import { createHostedProxy, type HostedProxy } from '../proxy.ts';
 import type { ProxyThreads } from '../threads/proxy-threads.ts';
-import { Callee } from './callee.ts';
+import { type ApiPlan, apiUpstreamOf, Callee, dialForTest } from './callee.ts';
 import { Watched } from './fake-control-plane.ts';
 import { publicListener, upstreamTo } from './harness.ts';
 import { logged } from './logs.ts';
 import { rawClient } from './raw-client.ts';
-
-export interface ApiPlan {
-  readonly protocol?: string;
-  readonly config?: UpstreamSnapshot['Config'];
-  readonly destination?: object;
-}
 
 /**
  * The sidecar of `web` with worker threads, whose snapshots the test controls. Its upstream `api` is a `Callee`, whose application is its
@@ -50,7 +42,7 @@ export class ThreadedSidecar {
     });
     onTestFinished(async () => void (await Promise.all([sidecar.proxy.stop(), sidecar.proxy.stop()])));
     const Leaf = await callee.harness.authority.issue({ service: 'web' });
-    const Upstreams = { 'service//api': upstreamOf(plan, callee) };
+    const Upstreams = { 'service//api': apiUpstreamOf(plan, callee) };
     sidecar.#snapshots.set({ ...(callee.runtime.context.snapshot as ProxySnapshot), Service: 'web', Leaf, Upstreams });
     sidecar.proxy.start();
     await sidecar.proxy.ready;
@@ -104,11 +96,8 @@ export class ThreadedSidecar {
   }
 
   /** Connects to the upstream listener. While all connections stay open, the worker gets the first and every second one after it. */
-  async dial(): Promise<Socket> {
-    const socket = connect(this.proxy.upstreamPorts.get('api') ?? 0, '127.0.0.1').on('error', () => undefined);
-    onTestFinished(() => void socket.destroy());
-    await once(socket, 'connect');
-    return socket;
+  dial(): Promise<Socket> {
+    return dialForTest(this.proxy.upstreamPorts.get('api') ?? 0);
   }
 
   /** Connects to the public listener as `shop`. The threads take turns as for `dial`. */
@@ -126,20 +115,4 @@ export class ThreadedSidecar {
     for await (const part of prometheusText(telemetry.metrics(), systemClock)) text += part;
     return [...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'gm'))].map(([, value]) => Number(value));
   }
-}
-
-function upstreamOf({ protocol = 'http', config = {}, destination }: ApiPlan, callee: Callee): UpstreamSnapshot {
-  const entries = [
-    { Kind: 'service-defaults', Protocol: protocol },
-    ...(destination === undefined ? [] : [{ Kind: 'service-router', Routes: [{ Destination: destination }] }]),
-  ].map((entry) => parseConfigEntry({ Name: 'api', ...entry }));
-  const { trustDomain } = callee.harness.authority;
-  const Chain = compileChain({
-    service: 'api',
-    datacenter: 'dc1',
-    trustDomain,
-    lookUp: (kind) => entries.find(({ Kind }) => Kind === kind),
-  });
-  const endpoint = { ID: 'api', Host: '127.0.0.1', Port: callee.port, Service: 'api', Datacenter: 'dc1', Weight: 1 };
-  return { Chain, Endpoints: { 'api.default.default.dc1': [endpoint] }, Config: config, Mirror: '', Error: '' };
 }

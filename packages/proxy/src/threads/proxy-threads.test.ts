@@ -9,7 +9,7 @@ import type { ServiceContext } from '../runtime/service-context.ts';
 import { probe } from '../testing/callee.ts';
 import { ThreadedSidecar } from '../testing/threaded.ts';
 import { ProxyThreads } from './proxy-threads.ts';
-import { serveReplicas } from './serve-replicas.ts';
+import { serveReplicas } from './replica.ts';
 
 /** Starts a sidecar with open HTTP connections, in a process whose load and time the test sets. */
 async function startWith(connections: number, isContained = false) {

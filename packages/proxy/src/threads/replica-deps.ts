@@ -2,6 +2,7 @@ import { type Clock, type LogFields, type Logger, type LogLevel, silentLogger, s
 import { AuditLog, type Decision } from '@lictor/mesh/internal';
 import { CLOSED_CONNECTIONS } from '@lictor/traffic/internal';
 import type { ControlPlane } from '../control-plane/control-plane.ts';
+import { refusingControlPlane } from '../control-plane/snapshot-control-plane.ts';
 import type { HostedProxyDeps } from '../options.ts';
 import type { ReplicaEvent, ReplicaOutput, ReplicaSettings } from './messages.ts';
 
@@ -38,20 +39,8 @@ export function outputsOf(
 
 /** A replica has its snapshots from the main thread, so it only reports traffic. */
 function controlPlaneOf(channel: ReplicaChannel): ControlPlane {
-  const refuse = (): Promise<never> => Promise.reject(new Error('only the main thread calls the agent'));
-  const read = (): typeof refuse => refuse;
   return {
-    readRegistration: read,
-    readRoots: read,
-    readLeaf: read,
-    readIntentions: read,
-    readInstances: read,
-    executeQuery: refuse,
-    authorize: refuse,
-    reportReady: refuse,
-    register: refuse,
-    passCheck: refuse,
-    deregister: refuse,
+    ...refusingControlPlane('only the main thread calls the agent'),
     reportTraffic: async (report) => {
       channel.emit({ kind: 'traffic', report });
       return 'taken';

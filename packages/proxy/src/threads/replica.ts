@@ -1,19 +1,19 @@
 import type { Server, Socket } from 'node:net';
+import type { MessagePort } from 'node:worker_threads';
 import { type Clock, type Random, toError } from '@lictor/base';
 import { attachSocket, detachSocket, SliceQueue } from '@lictor/base/system';
 import { applyChange } from '@lictor/protocol/internal';
-import { type Counters, ReadPacer } from '@lictor/traffic/internal';
+import { type Counters, CounterTable, ReadPacer } from '@lictor/traffic/internal';
 import { containedSockets, runContained } from '../runtime/faults.ts';
 import { ServiceProxy } from '../service-proxy.ts';
-import { allClosed } from '../sockets/all-closed.ts';
-import { listenerKey, type ListeningSockets } from '../sockets/listening-sockets.ts';
-import type { Shedder } from '../sockets/shed.ts';
-import type { ReplicaEvent, ReplicaCommand, ReplicaSettings } from './messages.ts';
+import { allClosed, listenerKey, type ListeningSockets } from '../sockets/listening-sockets.ts';
+import { createShedder, type Shedder } from '../sockets/shed.ts';
+import type { ReplicaCommand, ReplicaEvent, ReplicaSettings, WorkerCommand } from './messages.ts';
 import { outputsOf, type ReplicaChannel } from './replica-deps.ts';
-import type { ReportQueue } from './report-queue.ts';
+import { ReportQueue } from './report-queue.ts';
 import { readMetrics } from './thread-metrics.ts';
 
-export interface ReplicaDeps {
+interface ReplicaDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly counters: Counters;
@@ -22,7 +22,7 @@ export interface ReplicaDeps {
 }
 
 /** A whole proxy in a worker thread. Its listeners have no sockets, and get the connections that the main thread has accepted. */
-export class Replica {
+class Replica {
   readonly #proxy: number;
   readonly #deps: ReplicaDeps;
   readonly #channel: ReplicaChannel;
@@ -149,4 +149,23 @@ export class Replica {
   #emit(event: ReplicaEvent): void {
     this.#deps.reports.add({ ...event, proxy: this.#proxy });
   }
+}
+
+/** The program of a proxy's worker thread. It runs a replica of each proxy of the process, as the main thread orders. */
+export function serveReplicas(port: MessagePort, { clock, random }: { readonly clock: Clock; readonly random: Random }): void {
+  const reports = new ReportQueue(port);
+  const replicas = new Map<number, Replica>();
+  const shed = createShedder();
+  let table: CounterTable;
+  port.on('message', (command: WorkerCommand) => {
+    if (command.kind === 'start') table = new CounterTable(command.memory);
+    else if (command.kind === 'next') reports.sendNext();
+    else if (command.kind === 'open') {
+      const counters = table.within(String(command.proxy));
+      replicas.set(command.proxy, new Replica(command.proxy, command.settings, { clock, random, counters, reports, shed }));
+    } else {
+      replicas.get(command.proxy)?.handle(command);
+      if (command.kind === 'close') replicas.delete(command.proxy);
+    }
+  });
 }

@@ -107,12 +107,7 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
   }
 
   async measure(): Promise<void> {
-    if (this.#byLink.size > 0)
-      await doneWithin(
-        this.#deps.clock,
-        MEASURE_TIMEOUT_MS,
-        this.#forAll((replica) => replica.measure()),
-      );
+    await this.#forAllWithin(MEASURE_TIMEOUT_MS, (replica) => replica.measure());
   }
 
   addTo(metrics: Iterable<Metric>): Iterable<Metric> {
@@ -121,17 +116,12 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
 
   /** Resolves when the streams of all replicas have ended. Returns undefined when there are no replicas. */
   drain(isShared: boolean): Promise<unknown> | undefined {
-    return this.#byLink.size === 0 ? undefined : this.#forAll((replica) => replica.drain(isShared));
+    return this.#byLink.size === 0 ? undefined : Promise.all(this.#byLink.values().map((replica) => replica.drain(isShared)));
   }
 
   async close(): Promise<void> {
     this.#deps.onClosed();
-    if (this.#byLink.size > 0)
-      await doneWithin(
-        this.#deps.clock,
-        2 * FLUSH_TIMEOUT_MS,
-        this.#forAll((replica) => replica.close()),
-      );
+    await this.#forAllWithin(2 * FLUSH_TIMEOUT_MS, (replica) => replica.close());
   }
 
   /** Clients keep their connections, so a new thread would get little work unless the others shed its share of them. */
@@ -188,7 +178,7 @@ export class Replicas implements ReplicaOwner, WorkerThreads {
     else runContained(this.#onFault, () => this.#inContext(work));
   }
 
-  #forAll(ask: (replica: RemoteReplica) => Promise<void>): Promise<unknown> {
-    return Promise.all(this.#byLink.values().map(ask));
+  async #forAllWithin(timeoutMs: number, ask: (replica: RemoteReplica) => Promise<void>): Promise<void> {
+    if (this.#byLink.size > 0) await doneWithin(this.#deps.clock, timeoutMs, Promise.all(this.#byLink.values().map(ask)));
   }
 }

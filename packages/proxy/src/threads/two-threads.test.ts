@@ -8,9 +8,9 @@ import { intentionsOfEntry, parseConfigEntry, Tap, TrafficMeter } from '@lictor/
 import { closed } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { proxyStatus } from '../observe/status.ts';
-import { probe } from '../testing/callee.ts';
+import { type ApiPlan, probe } from '../testing/callee.ts';
 import { logged } from '../testing/logs.ts';
-import { type ApiPlan, ThreadedSidecar } from '../testing/threaded.ts';
+import { ThreadedSidecar } from '../testing/threaded.ts';
 import { ProxyThreads } from './proxy-threads.ts';
 
 let threads: ProxyThreads;

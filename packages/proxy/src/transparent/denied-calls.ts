@@ -12,22 +12,18 @@ const NOT_READY: LocalReply = { status: 503, reason: 'no healthy upstream: the p
 
 /** Refuses the calls to services that the intentions deny, and counts them as their destination would. Nothing leaves the proxy. */
 export class DeniedCalls {
+  services = findDeniedServices(undefined);
   readonly #context: ServiceContext;
   readonly #log: RateLimitedLog;
   #denied: DeniedSnapshot | undefined;
-  #services = findDeniedServices(undefined);
 
   constructor(context: ServiceContext, log: RateLimitedLog) {
     this.#context = context;
     this.#log = log;
   }
 
-  get services(): ReturnType<typeof findDeniedServices> {
-    return this.#services;
-  }
-
   update(denied: DeniedSnapshot | undefined): void {
-    if (denied !== this.#denied) this.#services = findDeniedServices(denied);
+    if (denied !== this.#denied) this.services = findDeniedServices(denied);
     this.#denied = denied;
   }
 

@@ -3,8 +3,9 @@ import { joinHostPort } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { canonicalHost, findDestinations, findInterceptedAddresses, meshSchema } from '@lictor/mesh/internal';
 import { decode, type ProxySnapshot, type StrictService } from '@lictor/protocol/internal';
-import { type HttpHandler, NOT_TLS, peekClientHello, replyLocally } from '@lictor/traffic/internal';
+import { type HttpHandler, NOT_TLS, peekClientHello } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
+import { notFound } from '../expose/exposed-port.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
@@ -159,5 +160,3 @@ export class Dispatcher {
 function leavesMesh({ kind }: Route): boolean {
   return kind === 'outside' || kind === 'by-name';
 }
-
-const notFound: HttpHandler = (request, response) => replyLocally(request, response, { status: 404, reason: 'no route', flags: 'NR' });

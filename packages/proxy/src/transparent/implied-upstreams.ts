@@ -5,9 +5,8 @@ import { type ChainUpstream, DirectTarget, type HttpHandler, OWN_COUNTERS, type 
 import { upstreamConnectTimeoutMs } from '../config/from-registration.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { upstreamContextOf } from '../runtime/upstream-contexts.ts';
-import type { UpstreamContext } from '../upstream/context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
-import { connectTimeoutOf, type DialTarget, relayUpstream } from '../upstream/relay-upstream.ts';
+import { connectTimeoutOf, type DialTarget, relayUpstream, type UpstreamContext } from '../upstream/relay-upstream.ts';
 
 /** An upstream that the application has called. */
 interface ActiveUpstream {

@@ -1,11 +1,9 @@
 import type { Socket } from 'node:net';
-import { joinHostPort } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh/internal';
-import { type ClusterName, dialApplication, type HttpHandler } from '@lictor/traffic/internal';
+import type { ClusterName, HttpHandler } from '@lictor/traffic/internal';
 import { relayConnection } from '../gateway/relay-connection.ts';
-import { Application } from '../inbound/application.ts';
-import type { ApplicationTarget } from '../inbound/context.ts';
+import { Application, applicationAt } from '../inbound/application.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
@@ -28,22 +26,16 @@ export class Passthrough {
   }
 
   relay(socket: Socket, dialled: OriginalDestination): void {
-    const target = this.#targetOf(dialled);
+    const { address: to, dial } = applicationAt(dialled, DEFAULT_CONNECT_TIMEOUT_MS, this.#context.deps.clock);
     const counted = this.#context.telemetry.streams.accept(`upstream.${NAME}`);
     counted.attempt(CLUSTER);
-    const dial: ApplicationTarget['dial'] = (done) => target.dial(done);
-    relayConnection(
-      socket,
-      { to: target.address, transport: 'plaintext', counted, dial, upstreamStats: this.stats },
-      this.#context,
-      this.#log,
-    );
+    relayConnection(socket, { to, transport: 'plaintext', counted, dial, upstreamStats: this.stats }, this.#context, this.#log);
   }
 
   /** Returns the handler for the requests of one connection, which keep their version of HTTP. Its own connections end with the socket. */
   handlerFor(socket: Socket, dialled: OriginalDestination): HttpHandler {
     const { deps, telemetry } = this.#context;
-    const target = this.#targetOf(dialled);
+    const target = applicationAt(dialled, DEFAULT_CONNECT_TIMEOUT_MS, deps.clock);
     const host = new Application({ clock: deps.clock, stats: this.stats, application: () => target });
     socket.once('close', () => host.close('the application has disconnected'));
     const forward: HttpHandler = (request, response) => {
@@ -51,11 +43,5 @@ export class Passthrough {
       return host.handle(request, response);
     };
     return telemetry.layer('upstream', NAME)(forward);
-  }
-
-  #targetOf(dialled: OriginalDestination): ApplicationTarget {
-    const { clock } = this.#context.deps;
-    const address = joinHostPort(dialled.host, dialled.port);
-    return { address, dial: (done) => dialApplication(dialled, DEFAULT_CONNECT_TIMEOUT_MS, clock, done) };
   }
 }

@@ -5,7 +5,7 @@ import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
-import { allClosed } from '../sockets/all-closed.ts';
+import { allClosed } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { OutboundListener } from './outbound-listener.ts';

@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
-import type { Refusal } from '@lictor/traffic/internal';
+import { type Refusal, REFUSAL, StreamFailure } from '@lictor/traffic/internal';
 import {
   decodeLaneOffer,
   decodeRefusal,
@@ -23,11 +23,11 @@ export interface TunnelEvents {
   onAccept?(offer: LaneOffer | undefined): void;
   onRefuse?(refusal: Refusal): void;
   /** The stream has finished in both directions, and the connection can carry another one. */
-  onIdle(): void;
+  onIdle?(): void;
   /** The peer asks for no further streams on this connection. */
-  onRetire(): void;
+  onRetire?(): void;
   /** The last event. The error is a `FrameError` when the peer violated the protocol. */
-  onClosed(error?: Error): void;
+  onClosed?(error?: Error): void;
 }
 
 /** `opening`: an `open` frame was sent or received and is not answered yet. `closed` is final. */
@@ -130,7 +130,7 @@ export class TunnelConnection {
     this.#stream = undefined;
     this.#state = 'idle';
     this.wire.resume();
-    this.#events.onIdle();
+    this.#events.onIdle?.();
   }
 
   #reset(refusal: Refusal): void {
@@ -146,7 +146,7 @@ export class TunnelConnection {
     this.wire.close();
     const timer = this.#clock.setTimer(LINGER_MS, () => this.socket.destroy());
     this.socket.once('close', () => timer.cancel());
-    this.#events.onClosed();
+    this.#events.onClosed?.();
   }
 
   /** Whether the peer may send a stream's bytes. A caller may send them before its `open` is answered. */
@@ -182,12 +182,12 @@ export class TunnelConnection {
         return;
       case FRAME.reset:
         this.#expect(this.#isFlowing, 'reset');
-        this.#stream?.peerReset(decodeRefusal(payload));
+        this.#stream?.fail(new StreamFailure(decodeRefusal(payload)));
         this.destroy();
         return;
       case FRAME.retire:
         this.#retired = true;
-        this.#events.onRetire();
+        this.#events.onRetire?.();
         return;
       default:
         throw new FrameError(`frame of type ${type} outside a lane`);
@@ -208,11 +208,16 @@ export class TunnelConnection {
   #close(error: Error | undefined): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
-    this.#stream?.connectionClosed(error ?? new Error('tunnel closed by peer'));
+    this.#stream?.fail(error ?? new Error('tunnel closed by peer'));
     this.#stream = undefined;
     this.wire.close();
-    this.#events.onClosed(error);
+    this.#events.onClosed?.(error);
   }
+}
+
+/** Refuses the certificate of a tunnel's peer, and tells it the reason. */
+export function refuseTunnel(socket: TLSSocket, role: 'caller' | 'callee', reason: string, clock: Clock): void {
+  new TunnelConnection(socket, role, {}, clock).refuse({ code: REFUSAL.unauthenticated, reason });
 }
 
 /** Waits until sockets have been polled once more, so that the `open` frame is sent with the first bytes of an application that speaks first. */

@@ -91,12 +91,11 @@ export class TunnelStream implements ByteEnd {
     this.#closeIfFinished();
   }
 
-  peerReset(refusal: Refusal): void {
-    this.#fail(new StreamFailure(refusal));
-  }
-
-  connectionClosed(error: Error): void {
-    this.#fail(error);
+  /** The peer has reset the stream, or the connection has closed. */
+  fail(error: Error): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#handler?.onClosed(error);
   }
 
   /** Called by `resume`, because both ends of the relay are attached by then. */
@@ -110,12 +109,6 @@ export class TunnelStream implements ByteEnd {
     if (!this.#receivedFinish) return;
     handler.onFinish();
     this.#closeIfFinished();
-  }
-
-  #fail(error: Error): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#handler?.onClosed(error);
   }
 
   #closeIfFinished(): void {

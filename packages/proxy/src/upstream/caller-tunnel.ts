@@ -16,10 +16,8 @@ export interface CallerTunnelDeps {
   readonly lanes: CallerLanes;
 }
 
-export interface OpenHandler {
-  onAccepted(): void;
-  onRefused(refusal: Refusal): void;
-}
+/** Gets the answer to `open`, which is no refusal when the stream is accepted. */
+type OpenHandler = (refusal?: Refusal) => void;
 
 /** The caller's side of one tunnel. */
 export class CallerTunnel {
@@ -47,9 +45,9 @@ export class CallerTunnel {
       {
         onAccept: (offer) => {
           if (offer !== undefined) this.#leaveGroup ??= lanes.add(this.#connection.wire, offer, host, peer);
-          this.#takePending()?.onAccepted();
+          this.#pending?.();
         },
-        onRefuse: (refusal) => this.#takePending()?.onRefused(refusal),
+        onRefuse: (refusal) => this.#pending?.(refusal),
         onIdle: () => pool.idle(this),
         onRetire: () => {
           if (this.#connection.isIdle) this.#connection.end();
@@ -57,7 +55,7 @@ export class CallerTunnel {
         onClosed: (error) => {
           this.#leaveGroup?.();
           pool.closed(this);
-          this.#takePending()?.onRefused({ code: REFUSAL.stale, reason: error?.message ?? 'tunnel closed by peer' });
+          this.#pending?.({ code: REFUSAL.stale, reason: error?.message ?? 'tunnel closed by peer' });
         },
       },
       clock,
@@ -74,29 +72,18 @@ export class CallerTunnel {
    */
   open(service: string, timeoutMs: number, handler: OpenHandler): TunnelStream {
     const timer = this.#clock.setTimer(timeoutMs, () => {
-      this.#takePending()?.onRefused({ code: REFUSAL.unavailable, reason: `no answer within ${Math.round(timeoutMs)} ms` });
+      this.#pending?.({ code: REFUSAL.unavailable, reason: `no answer within ${Math.round(timeoutMs)} ms` });
       this.#connection.destroy();
     });
-    this.#pending = {
-      onAccepted: () => {
-        timer.cancel();
-        handler.onAccepted();
-      },
-      onRefused: (refusal) => {
-        timer.cancel();
-        handler.onRefused(refusal);
-      },
+    this.#pending = (refusal) => {
+      this.#pending = undefined;
+      timer.cancel();
+      handler(refusal);
     };
     return this.#connection.open(service);
   }
 
   end(): void {
     this.#connection.end();
-  }
-
-  #takePending(): OpenHandler | undefined {
-    const pending = this.#pending;
-    this.#pending = undefined;
-    return pending;
   }
 }

@@ -15,7 +15,7 @@ import {
   unavailable,
 } from '@lictor/traffic/internal';
 import type { CountedStream } from '../observe/stream-metrics.ts';
-import { TunnelConnection } from '../tunnel/connection.ts';
+import { refuseTunnel } from '../tunnel/connection.ts';
 import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import type { CallerLanes } from './caller-lanes.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
@@ -106,26 +106,20 @@ export class Connector implements Dialer<AcceptedStream> {
   #openStream(tunnel: CallerTunnel, { instance }: Host, timeoutMs: number, done: AttemptDone): void {
     const { peer, authenticatedMs } = tunnel;
     // Older proxies compare the service name case-sensitively, so it is spelled as in their certificate.
-    const stream = tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, {
-      onAccepted: () => done({ connection: { peer, authenticatedMs, transport: 'tunnel' } }),
-      onRefused: ({ code, reason }) => {
-        if (this.#end.isClosed) done(ABANDONED);
-        else done(refusedBy(instance, code === REFUSAL.reset ? unavailable(reason) : { code, reason }));
-      },
+    const stream = tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, (refusal) => {
+      if (refusal === undefined) done({ connection: { peer, authenticatedMs, transport: 'tunnel' } });
+      else if (this.#end.isClosed) done(ABANDONED);
+      else done(refusedBy(instance, refusal.code === REFUSAL.reset ? unavailable(refusal.reason) : refusal));
     });
     this.#end.tryTarget(stream);
   }
 
   /** Converts a failed handshake to a refusal. A sidecar with the wrong identity is sent the reason, because its operator has to fix it. */
   #refusalOf(failure: DialFailure): Refusal {
-    if (failure.kind === 'wrong-identity' && failure.socket.alpnProtocol === TUNNEL_PROTOCOL) {
-      const nothing = (): void => undefined;
-      const events = { onIdle: nothing, onRetire: nothing, onClosed: nothing };
-      new TunnelConnection(failure.socket, 'caller', events, this.#deps.clock).refuse({
-        code: REFUSAL.unauthenticated,
-        reason: failure.reason,
-      });
-    } else if (failure.kind === 'wrong-identity') failure.socket.destroy();
+    if (failure.kind === 'wrong-identity') {
+      if (failure.socket.alpnProtocol === TUNNEL_PROTOCOL) refuseTunnel(failure.socket, 'caller', failure.reason, this.#deps.clock);
+      else failure.socket.destroy();
+    }
     return unavailable(failure.reason);
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/base';
+import { sleep } from '@lictor/base';
 import type { CheckServiceNode } from '@lictor/protocol/internal';
 import type { Read } from '../control-plane/control-plane.ts';
 import { watch, type WatchDeps } from '../control-plane/watch.ts';
@@ -24,64 +24,22 @@ export function pollQuery(
   signal: AbortSignal,
   onInstances: (instances: readonly CheckServiceNode[]) => void,
 ): QueryPoll {
-  const pollTimer = new PollTimer(deps.clock, signal);
+  const { clock } = deps;
+  let beganMs = 0;
+  let hurry = new AbortController();
+  const leftOf = (intervalMs: number): number => Math.max(0, beganMs + intervalMs - clock.monotonic());
   let round = 0;
   const read: Read<readonly CheckServiceNode[]> = async (cursor) => {
-    if (cursor !== undefined) await pollTimer.wait();
-    pollTimer.begin();
+    if (cursor !== undefined) await sleep(clock, leftOf(POLL_MS), hurry.signal).catch(() => sleep(clock, leftOf(MIN_POLL_MS), signal));
+    signal.throwIfAborted();
+    beganMs = clock.monotonic();
+    hurry = new AbortController();
     const value = await execute(signal);
     // The order of the instances is random, so comparing results would not detect a change. Each result gets a new cursor.
     return { value, cursor: String(++round) };
   };
+  const pollNow = (): void => hurry.abort('poll now');
+  signal.addEventListener('abort', pollNow, { once: true });
   watch(name, read, deps, signal, onInstances);
-  return { pollNow: () => pollTimer.pollNow() };
-}
-
-/** Times the pause between two executions, which `pollNow` shortens. */
-class PollTimer {
-  readonly #clock: Clock;
-  readonly #signal: AbortSignal;
-  #beganMs = 0;
-  #isPollDue = false;
-  #replan: (() => void) | undefined;
-
-  constructor(clock: Clock, signal: AbortSignal) {
-    this.#clock = clock;
-    this.#signal = signal;
-  }
-
-  begin(): void {
-    this.#beganMs = this.#clock.monotonic();
-    this.#isPollDue = false;
-  }
-
-  pollNow(): void {
-    if (this.#isPollDue) return;
-    this.#isPollDue = true;
-    this.#replan?.();
-  }
-
-  /** @throws when aborted */
-  wait(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const plan = () => {
-        const untilMs = this.#beganMs + (this.#isPollDue ? MIN_POLL_MS : POLL_MS);
-        return this.#clock.setTimer(Math.max(0, untilMs - this.#clock.monotonic()), () => end(resolve));
-      };
-      const end = (settle: () => void): void => {
-        timer.cancel();
-        this.#replan = undefined;
-        this.#signal.removeEventListener('abort', onAbort);
-        settle();
-      };
-      const onAbort = (): void => end(() => reject(new Error('aborted')));
-      let timer = plan();
-      this.#replan = () => {
-        timer.cancel();
-        timer = plan();
-      };
-      this.#signal.addEventListener('abort', onAbort, { once: true });
-      if (this.#signal.aborted) onAbort();
-    });
-  }
+  return { pollNow };
 }

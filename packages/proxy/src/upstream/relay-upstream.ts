@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, type Logger } from '@lictor/base';
 import type { UpstreamSnapshot } from '@lictor/protocol/internal';
 import {
   type ChainUpstream,
@@ -11,12 +11,25 @@ import {
   type Relay,
   SocketEnd,
   StreamFailure,
+  type StreamRegistry,
   unavailable,
 } from '@lictor/traffic/internal';
-import { type AccessRecord, startStopwatch } from '../observe/access-log.ts';
-import { type AcceptedStream, Connector } from './connector.ts';
-import type { UpstreamContext } from './context.ts';
+import { type AccessLog, startStopwatch } from '../observe/access-log.ts';
+import type { ListenerStats } from '../observe/listener-stats.ts';
+import type { CountedStream } from '../observe/stream-metrics.ts';
+import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
 import { UpstreamEnd } from './upstream-end.ts';
+
+/** What the application's connections to one upstream need. */
+export interface UpstreamContext extends ConnectorDeps {
+  readonly registry: StreamRegistry;
+  readonly stats: ListenerStats;
+  readonly logger: Logger;
+  readonly maxHeaderBytes?: () => number | undefined;
+  /** Counts a new TCP stream in the metrics that have Envoy's names. */
+  countStream(): CountedStream;
+  accessLog(): AccessLog | undefined;
+}
 
 export type DialTarget = Pick<ChainUpstream, 'dial'>;
 
@@ -28,8 +41,6 @@ export interface RelayOptions {
   /** Called when no instance has accepted the stream. */
   readonly onFailed?: () => void;
 }
-
-type ReportOutcome = (outcome: AccessRecord['outcome'], reason: string, connected?: Dialed<AcceptedStream>, running?: Relay) => void;
 
 /**
  * Connects one of the application's TCP streams to an instance, and relays it.
@@ -55,7 +66,7 @@ export function relayUpstream(socket: Socket, upstream: DialTarget | undefined, 
     if (connected !== undefined && error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
       logger.error('connection revoked', { upstream: destination, reason: error.message });
     } else if (error !== undefined) logger.debug('connection failed', { upstream: destination, error: error.message });
-    report(error === undefined ? 'closed' : 'failed', error?.message ?? '', connected, running);
+    report?.(error, connected, running);
   };
   const end = new UpstreamEnd();
   const running: Relay = relay(application, end, onClosed);
@@ -91,12 +102,12 @@ export function connectTimeoutOf(part: UpstreamSnapshot | undefined, configuredM
   return hasOwn || node?.Type !== 'resolver' || node.Resolver.Default === true ? configuredMs : undefined;
 }
 
-function startRecord(socket: Socket, context: UpstreamContext): ReportOutcome {
+function startRecord(socket: Socket, context: UpstreamContext) {
   const accessLog = context.accessLog();
-  if (accessLog === undefined) return () => undefined;
+  if (accessLog === undefined) return undefined;
   const stopwatch = startStopwatch(context.clock);
   const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
-  return (outcome, reason, connected, running) =>
+  return (error: Error | undefined, connected: Dialed<AcceptedStream> | undefined, { counters }: Relay): void =>
     accessLog({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
@@ -105,9 +116,9 @@ function startRecord(socket: Socket, context: UpstreamContext): ReportOutcome {
       from,
       to: connected?.host.address ?? '',
       transport: connected?.connection.transport ?? 'tls',
-      rxBytes: running?.counters.forward ?? 0,
-      txBytes: running?.counters.backward ?? 0,
-      outcome,
-      reason,
+      rxBytes: counters.forward,
+      txBytes: counters.backward,
+      outcome: error === undefined ? 'closed' : 'failed',
+      reason: error?.message ?? '',
     });
 }

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@lictor/base';
-import { DEFAULT_POOL_LIMITS, IdlePool, type PoolLimits } from '../tunnel/idle-pool.ts';
+import { IdlePool, type PoolLimits } from '../tunnel/idle-pool.ts';
 import type { CallerTunnel, CallerTunnelOwner } from './caller-tunnel.ts';
 
 const SWEEP_EVERY_MS = 5000;
@@ -13,7 +13,7 @@ export class TunnelPool implements CallerTunnelOwner {
   #reused = 0;
   #stopped = false;
 
-  constructor(clock: Clock, limits: PoolLimits = DEFAULT_POOL_LIMITS) {
+  constructor(clock: Clock, limits?: PoolLimits) {
     this.#clock = clock;
     this.#idle = new IdlePool(limits);
   }

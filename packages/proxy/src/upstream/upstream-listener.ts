@@ -1,12 +1,10 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Timer } from '@lictor/base';
 import { boundPort, type ChainUpstream, type HttpHandler } from '@lictor/traffic/internal';
-import { allClosed } from '../sockets/all-closed.ts';
-import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
+import { allClosed, type ListenerAddress, type ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';
-import type { UpstreamContext } from './context.ts';
 import { HttpConnections } from './http-connections.ts';
-import { relayUpstream } from './relay-upstream.ts';
+import { relayUpstream, type UpstreamContext } from './relay-upstream.ts';
 
 export interface UpstreamListenerOptions extends ListenerAddress {
   readonly destination: string;

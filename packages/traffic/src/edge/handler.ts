@@ -1,10 +1,8 @@
-import type { Clock } from '@lictor/base';
-import { systemClock } from '@lictor/base/system';
 import { chainBehind, createHostTable, edgeUpstreamId, withoutPort } from '@lictor/mesh/internal';
 import type { EdgeBackend, EdgeListener, EdgeRule, RouteMatch } from '@lictor/protocol/internal';
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
-import { type LocalReply, replyLocally, stack } from '../http/local-reply.ts';
+import { type LocalReply, replyLocally, stack, stackOf } from '../http/local-reply.ts';
 import { grpcBridge } from '../outbound/grpc-bridge.ts';
 import { mirrorLayer } from '../outbound/mirror.ts';
 import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
@@ -13,9 +11,7 @@ import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
 import { edgeFilters, type EdgeSettings } from './request-filters.ts';
 
-export interface EdgeHandlerDeps extends EdgeSettings, Omit<HeaderContext, 'clock'> {
-  /** The time for variables in the headers of the gateway's own answers. Default: the system's. */
-  readonly clock?: Clock;
+export interface EdgeHandlerDeps extends EdgeSettings, HeaderContext {
   readonly upstreams: Upstreams;
   /** Returns the outermost layer, which observes the requests to an upstream. Without an id, it observes the gateway's local replies. */
   observe(upstreamId?: string): HttpLayer;
@@ -56,22 +52,14 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
 }
 
 function ruleHandler({ Match, Backends, Redirect, Preflight }: EdgeRule, deps: EdgeHandlerDeps): HttpHandler {
-  const context = { ...deps, clock: deps.clock ?? systemClock };
-  if (Preflight !== undefined) {
-    const answer = localReplyHandler(PREFLIGHT, deps);
-    return headerLayer([Preflight], context)?.(answer) ?? answer;
-  }
-  if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, context));
-  const handlers = Backends.map((backend) => backendHandler(Match, backend, context));
+  if (Preflight !== undefined) return stackOf([headerLayer([Preflight], deps)], localReplyHandler(PREFLIGHT, deps));
+  if (Redirect !== undefined) return deps.observe()(redirectHandler(Match, Redirect, deps));
+  const handlers = Backends.map((backend) => backendHandler(Match, backend, deps));
   const choose = weightedChoice(Backends.map(({ Weight }) => Weight));
   return (request, response) => (handlers[choose(deps.random.float())] ?? localReplyHandler(NO_SERVICE, deps))(request, response);
 }
 
-function backendHandler(
-  match: RouteMatch,
-  { Service, Filters, Mirrors = [] }: EdgeBackend,
-  deps: EdgeHandlerDeps & HeaderContext,
-): HttpHandler {
+function backendHandler(match: RouteMatch, { Service, Filters, Mirrors = [] }: EdgeBackend, deps: EdgeHandlerDeps): HttpHandler {
   const { upstreams, clock, random } = deps;
   const id = edgeUpstreamId(Service);
   const handlerOf = (service: string): HttpHandler =>

@@ -6,7 +6,7 @@ import { removeHeader, setHeader } from '../http/headers.ts';
 import { headerLines, pathOf } from '../http/read-request.ts';
 import { EXTERNAL_ADDRESS, stripInternalHeaders } from '../inbound/internal-headers.ts';
 import { filterUnderscores, normalisePath } from '../inbound/normalise.ts';
-import { badRequest, type RequestFilter } from '../inbound/request-filter.ts';
+import { badRequest, type RequestFilter } from '../http/local-reply.ts';
 
 export interface EdgeSettings {
   /** The config entry `mesh`. */

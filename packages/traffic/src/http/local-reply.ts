@@ -1,6 +1,9 @@
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
 import { getHeader, type HeaderList } from './headers.ts';
 
+/** An inbound layer that needs only the head of a request. It may rewrite the request, and returns a local reply to refuse it. */
+export type RequestFilter = (request: HttpRequest) => LocalReply | undefined;
+
 /** A response that the proxy makes itself, without asking the service. */
 export interface LocalReply {
   /** The HTTP status. A gRPC client gets the corresponding gRPC status. */
@@ -57,4 +60,13 @@ export function failureReply({ kind, reason, isMalformed }: HttpFailure): LocalR
 /** Puts layers in front of a handler. A request passes them in the order of the list. */
 export function stack(layers: readonly HttpLayer[], last: HttpHandler): HttpHandler {
   return layers.reduceRight((next, layer) => layer(next), last);
+}
+
+/** Like `stack`, and leaves out the layers that are not configured. */
+export function stackOf(layers: readonly (HttpLayer | undefined)[], last: HttpHandler): HttpHandler {
+  return layers.reduceRight((next, layer) => layer?.(next) ?? next, last);
+}
+
+export function badRequest(reason: string): LocalReply {
+  return { status: 400, reason: `bad request: ${reason}` };
 }

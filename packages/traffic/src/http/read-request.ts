@@ -22,6 +22,12 @@ export function headerLines(headers: HeaderList, name: string): string[] {
   return lines;
 }
 
+/** Returns the values of the cookies with this name, with any quotes. */
+export function cookieValues(headers: HeaderList, name: string): string[] {
+  const cookies = headerLines(headers, 'cookie').flatMap((line) => line.split(';').map((cookie) => cookie.trim()));
+  return cookies.filter((cookie) => cookie.startsWith(`${name}=`)).map((cookie) => cookie.slice(name.length + 1));
+}
+
 /**
  * Returns the values of a request header as Envoy sees them. That includes `host` and the pseudo-headers, which `request.headers` lacks.
  */

@@ -67,7 +67,7 @@ export const VARIABLES: Readonly<Record<string, Variable>> = {
   RESPONSE_CODE: ({ status }) => status,
   RESPONSE_CODE_DETAILS: ({ request, status }) => (status === 0 ? undefined : request?.notes.reason || 'via_upstream'),
   RESPONSE_FLAGS: ({ flags }) => flags || '-',
-  GRPC_STATUS_NUMBER: grpcStatus,
+  GRPC_STATUS_NUMBER: grpcStatusOf,
 };
 
 /** These variables take an argument, or are prepared once. */
@@ -133,7 +133,7 @@ function ofTlsSession(read: (socket: TLSSocket) => string | undefined): Variable
   return ({ request }) => (request?.caller.socket instanceof TLSSocket ? read(request.caller.socket) : undefined);
 }
 
-function grpcStatus({ trailers, responseHeaders }: VariableSource): number | undefined {
+export function grpcStatusOf({ trailers, responseHeaders }: Pick<VariableSource, 'trailers' | 'responseHeaders'>): number | undefined {
   const text = getHeader(trailers, 'grpc-status') ?? getHeader(responseHeaders, 'grpc-status');
   return text !== undefined && /^\d{1,2}$/.test(text) ? Number(text) : undefined;
 }

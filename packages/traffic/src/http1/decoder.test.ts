@@ -5,12 +5,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
+import { CALLER } from '../http/testing/peers.ts';
 import { Decoder } from './decoder.ts';
 import { REQUESTS } from './dialects.ts';
 import { encodeRequestHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
 import { parseRequestHead } from './parse-head.ts';
-import { CALLER, GET } from './testing/peers.ts';
+import { GET } from './testing/peers.ts';
 
 interface Message {
   readonly request: HttpRequest;

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_HEADER_BYTES } from '../http/header-limits.ts';
-import type { HeaderList } from '../http/headers.ts';
+import { type HeaderList, MAX_HEADER_BYTES } from '../http/headers.ts';
 import { Decoder } from './decoder.ts';
 import { RESPONSES } from './dialects.ts';
 import { parseResponseHead } from './parse-head.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { CALLER } from '../http/testing/peers.ts';
 import { encodeRequestHead } from './encode-head.ts';
 import { parseRequestHead } from './parse-head.ts';
-import { CALLER } from './testing/peers.ts';
 
 describe('the head of a request', () => {
   it('has its client certificate checked when a layer has changed the value that the proxy encoded', () => {

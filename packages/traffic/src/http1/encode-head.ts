@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpRequest } from '../http/exchange.ts';
-import type { HeaderList } from '../http/headers.ts';
-import { type Framing, endsWithHead, InvalidMessage, isCodecHeader, parseContentLength, validateRequest, WEBSOCKET } from './syntax.ts';
+import { HEADER_NAME, HEADER_VALUE, type HeaderList } from '../http/headers.ts';
+import { endsWithHead, type Framing, InvalidMessage, isCodecHeader, parseContentLength, validateRequest, WEBSOCKET } from './syntax.ts';
 
 /** A head with its empty line, and the framing that it announces. */
 export interface EncodedHead {
@@ -18,9 +18,6 @@ export interface RequestTraits {
   readonly isPersistent: boolean;
 }
 
-const NAME = /^[a-z0-9!#$%&'*+.^_`|~-]+$/;
-/** Characters above 0xFF are refused too: as latin1, U+010A would become a line feed. */
-const VALUE = /^[\t -~\x80-\xff]*$/;
 const UPGRADE_LINES = `connection: upgrade\r\nupgrade: ${WEBSOCKET}\r\n`;
 /** Some servers answer 411 to these methods unless the request has a length, even when it has no body. */
 const METHODS_WITH_CONTENT = new Set(['POST', 'PUT', 'PATCH']);
@@ -69,8 +66,8 @@ export function encodeFieldLines(headers: HeaderList, validValue?: string): stri
     const name = headers[at] ?? '';
     const value = headers[at + 1] ?? '';
     if (name === 'content-length' || isCodecHeader(name)) continue;
-    if (!NAME.test(name)) throw new InvalidMessage('invalid header name');
-    if (value !== validValue && !VALUE.test(value)) throw new InvalidMessage(`invalid value of the header ${name}`);
+    if (!HEADER_NAME.test(name)) throw new InvalidMessage('invalid header name');
+    if (value !== validValue && !HEADER_VALUE.test(value)) throw new InvalidMessage(`invalid value of the header ${name}`);
     text += `${name}: ${value}\r\n`;
   }
   return text;

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HeaderList } from '../http/headers.ts';
 import { Outbox } from '../relay/outbox.ts';
-import { serviceWrites } from '../relay/service-writes.ts';
+import { serviceWrites } from '../relay/read-pacer.ts';
 import { type EncodedHead, encodeFieldLines } from './encode-head.ts';
 import { type Framing, InvalidMessage } from './syntax.ts';
 

@@ -1,4 +1,4 @@
-import type { HeaderList } from '../http/headers.ts';
+import { type HeaderList, trimBlanks } from '../http/headers.ts';
 import { InvalidMessage, isCodecHeader, parseContentLength } from './syntax.ts';
 
 const MAX_HEADERS = 256;
@@ -29,7 +29,7 @@ export class Fields {
       if (count > MAX_HEADERS) throw new InvalidMessage(`more than ${MAX_HEADERS} headers`, 431);
       const colon = text.indexOf(':', at);
       const end = text.indexOf('\r', colon);
-      this.#add(text.slice(at, colon).toLowerCase(), trimmed(text, colon + 1, end));
+      this.#add(text.slice(at, colon).toLowerCase(), trimBlanks(text, colon + 1, end));
       at = end + 2;
     }
     if (this.isChunked && this.contentLength !== undefined) throw new InvalidMessage('both content-length and transfer-encoding');
@@ -87,18 +87,5 @@ export class Fields {
 }
 
 function parseList(value: string): string[] {
-  return value.split(',', MAX_HEADERS + 1).map((item) => trimmed(item, 0, item.length).toLowerCase());
-}
-
-/** `String.prototype.trim` would also remove the byte 0xA0, which can end a character in UTF-8. */
-function trimmed(text: string, start: number, end: number): string {
-  let from = start;
-  let to = end;
-  while (from < to && isBlank(text.charCodeAt(from))) from++;
-  while (to > from && isBlank(text.charCodeAt(to - 1))) to--;
-  return text.slice(from, to);
-}
-
-function isBlank(code: number): boolean {
-  return code === 0x20 || code === 0x09;
+  return value.split(',', MAX_HEADERS + 1).map((item) => trimBlanks(item).toLowerCase());
 }

@@ -16,15 +16,16 @@ import { connect as connectTls, createServer as createTlsServer } from 'node:tls
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { Dial, HttpHandler } from '../http/exchange.ts';
+import { CALLER, listenForTest } from '../http/testing/peers.ts';
 import { createHttp1Pool } from './pool.ts';
 import { serveHttp1 } from './server-connection.ts';
-import { CALLER, dialTo, listenForTest, SWITCHED, when } from './testing/peers.ts';
+import { dialTo, SWITCHED, when } from './testing/peers.ts';
 
 /** Two proxies with TLS between them. `accepted` are the sockets from the client, and `dialed` those to the application. */
 async function startProxies(listener?: RequestListener) {
   const clock = new FakeClock();
   const application = createServer(listener);
-  const connect = dialTo(await listenForTest(application));
+  const connect = dialTo((await listenForTest(application)).port);
   const accepted: Socket[] = [];
   const dialed: Socket[] = [];
   const dial: Dial = (done) =>
@@ -37,14 +38,14 @@ async function startProxies(listener?: RequestListener) {
     accepted.push(socket);
     serveHttp1(socket, CALLER, handler, { clock });
   });
-  const port = await listenForTest(proxy);
+  const { port } = await listenForTest(proxy);
   const agent = new Agent({ keepAlive: true, maxSockets: 8 });
   return { application, accepted, dialed, open: (options: RequestOptions = {}) => request({ host: '127.0.0.1', port, agent, ...options }) };
 }
 
 async function behindTls(handler: HttpHandler, clock: FakeClock): Promise<HttpHandler> {
   const psk = randomBytes(32);
-  const port = await listenForTest(
+  const { port } = await listenForTest(
     createTlsServer({ pskCallback: () => psk }, (socket) => serveHttp1(socket.pause(), CALLER, handler, { clock })),
   );
   const dial: Dial = (done) => {

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { replyLocally } from '../http/local-reply.ts';
-import { answerOk, GET, OK, RecordingSink, SWITCHED, serveRawClient, UPGRADE, when } from './testing/peers.ts';
+import { Recorder } from '../http/testing/peers.ts';
+import { answerOk, GET, OK, serveRawClient, SWITCHED, UPGRADE, when } from './testing/peers.ts';
 
 const POST = 'POST / HTTP/1.1\r\nhost: api\r\ncontent-length: 4\r\n';
 
@@ -96,7 +97,7 @@ describe('a served HTTP/1 connection', () => {
   });
 
   it('asks for no body that the handler has refused, and aborts its sink', async () => {
-    const sink = new RecordingSink();
+    const sink = new Recorder();
     const { client } = await serveRawClient({
       handler: (request, response) => {
         replyLocally(request, response, { status: 403, reason: 'denied' });
@@ -131,7 +132,7 @@ describe('a served HTTP/1 connection', () => {
   it('stops reading until the handler resumes', async () => {
     const { call, client, socket } = await serveRawClient();
     const { response, sink } = await call(`${POST}\r\n`);
-    sink.hasRoom = false;
+    sink.isFull = true;
     client.send('bo');
     await when(() => socket.isPaused());
     client.send('dy');

@@ -21,7 +21,7 @@ export interface ExchangeOwner {
   /** The remaining budget, in bytes, for bodies that are kept to be sent again. All exchanges of the pool reserve from it and give back. */
   spareReplayBytes: number;
   /** Called when the server has refused the exchange's stream, so that the pool gives it another. */
-  onRefused(exchange: ClientExchange): void;
+  enqueue(exchange: ClientExchange): void;
   onOver(exchange: ClientExchange): void;
 }
 
@@ -132,7 +132,7 @@ export class ClientExchange implements BodySink, StreamHandler {
     if (failure.kind !== 'refused' || this.#repeatsLeft === 0) return this.fail(failure);
     this.#repeatsLeft--;
     this.#stream = undefined;
-    this.#owner.onRefused(this);
+    this.#owner.enqueue(this);
   }
 
   #reserveForReplay(bytes: number): void {

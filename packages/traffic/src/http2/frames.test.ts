@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import { replyLocally } from '../http/local-reply.ts';
+import { listenForTest, Recorder, requestOf } from '../http/testing/peers.ts';
 import { CANCEL, END_STREAM_FLAG, INTERNAL_ERROR, NO_ERROR } from './core/frame.ts';
 import {
   CLIENT_PREFACE,
@@ -18,7 +19,7 @@ import {
   WHOLE_MESSAGE,
   WINDOW_UPDATE,
 } from './testing/frames.ts';
-import { ignoreError, listenForTest, poolFor, Recorder, requestOf, serveForTest } from './testing/peers.ts';
+import { ignoreError, poolFor, serveForTest } from './testing/peers.ts';
 
 const STATUS_200 = [0x88];
 const FRAMES = [

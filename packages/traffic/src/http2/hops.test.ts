@@ -3,7 +3,8 @@ import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpHandler, HttpPool } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
-import { poolFor, Recorder, requestOf, serveForTest } from './testing/peers.ts';
+import { Recorder, requestOf } from '../http/testing/peers.ts';
+import { poolFor, serveForTest } from './testing/peers.ts';
 
 const CHUNK = Buffer.alloc(64 * 1024);
 const POST = { method: 'POST', hasBody: true };

@@ -3,7 +3,8 @@ import { connect, createServer, type Http2Stream, type ServerHttp2Stream } from 
 import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ignoreError, listenForTest, poolFor, serveForTest } from './testing/peers.ts';
+import { listenForTest } from '../http/testing/peers.ts';
+import { ignoreError, poolFor, serveForTest } from './testing/peers.ts';
 
 const NOISE = Buffer.from(Uint8Array.from({ length: 400_000 }, (_, at) => (at * at) % 251));
 const RESPONSE_OPTIONS = { waitForTrailers: true, sendDate: false };

@@ -6,9 +6,10 @@ import { freePort } from '@lictor/base/system';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
 import type { HttpPool, HttpRequest } from '../http/exchange.ts';
+import { listenForTest, Recorder, requestOf } from '../http/testing/peers.ts';
 import { CANCEL, INTERNAL_ERROR, NO_ERROR, REFUSED_STREAM } from './core/frame.ts';
 import type { Http2PoolOptions } from './pool.ts';
-import { closeOf, ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
+import { closeOf, ignoreError, itemOf, poolFor } from './testing/peers.ts';
 
 const POST = { method: 'POST', hasBody: true };
 

@@ -69,7 +69,7 @@ class Http2Pool implements HttpPool, ExchangeOwner {
 
     const exchange = new ClientExchange(request, fields, response, this);
     this.#exchanges.set(exchange, true);
-    this.#enqueue(exchange);
+    this.enqueue(exchange);
     return exchange;
   };
 
@@ -85,16 +85,12 @@ class Http2Pool implements HttpPool, ExchangeOwner {
     for (const connection of this.#connections) connection.close();
   }
 
-  onRefused(exchange: ClientExchange): void {
-    this.#enqueue(exchange);
-  }
-
   onOver(exchange: ClientExchange): void {
     this.#exchanges.delete(exchange);
     this.#waiting.delete(exchange);
   }
 
-  #enqueue(exchange: ClientExchange): void {
+  enqueue(exchange: ClientExchange): void {
     if (this.#waiting.size === 0) for (const connection of this.#connections) if (connection.hasRoom) return connection.send(exchange);
     this.#waiting.add(exchange);
     this.#sendWaiting();

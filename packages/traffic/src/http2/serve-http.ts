@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
-import { serveHttp1 } from '../http1/index.ts';
+import { serveHttp1 } from '../http1/server-connection.ts';
 import { DEFAULT_IDLE_TIMEOUT_MS, type Http2ServerOptions, serveHttp2 } from './server.ts';
 
 /** How the preface of HTTP/2 begins. RFC 9113, section 3.4 reserves the method, so no request of HTTP/1 begins like this. */

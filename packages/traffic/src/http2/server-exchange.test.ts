@@ -2,9 +2,10 @@ import { connect } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { STALL_MS } from '../http/deadline.ts';
 import type { HeaderList } from '../http/headers.ts';
+import { Recorder } from '../http/testing/peers.ts';
 import { END_STREAM_FLAG } from './core/frame.ts';
 import { CLIENT_PREFACE, DATA, frame, GET, HEADERS, RST_STREAM, SETTINGS, WHOLE_MESSAGE } from './testing/frames.ts';
-import { ignoreError, Recorder, serveForTest } from './testing/peers.ts';
+import { ignoreError, serveForTest } from './testing/peers.ts';
 
 const NAMES: Readonly<Record<number, string>> = { [DATA]: 'DATA', [HEADERS]: 'HEADERS', [RST_STREAM]: 'RST_STREAM' };
 const CLOSED_WINDOW = frame(SETTINGS, 0, 0, [0, 4, 0, 0, 0, 0]);

@@ -9,8 +9,7 @@ import {
   RequestNotes,
   type ResponseSink,
 } from '../http/exchange.ts';
-import { type HeaderLimit, MAX_HEADER_BYTES } from '../http/header-limits.ts';
-import { getHeader, type HeaderList, removeHeader } from '../http/headers.ts';
+import { getHeader, type HeaderLimit, type HeaderList, MAX_HEADER_BYTES, removeHeader } from '../http/headers.ts';
 import { DISCARD, type LocalReply, replyLocally } from '../http/local-reply.ts';
 import { endsWithHead } from '../http1/syntax.ts';
 import { encodeFields } from './core/encode-fields.ts';

@@ -4,10 +4,11 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import type { HttpRequest, ResponseSink } from '../http/exchange.ts';
 import { replyLocally } from '../http/local-reply.ts';
+import { Recorder } from '../http/testing/peers.ts';
 import { connectRaw } from '../http1/testing/peers.ts';
 import { CANCEL, INTERNAL_ERROR, NO_ERROR } from './core/frame.ts';
 import { CLIENT_PREFACE, CONTINUATION, frame, GET, GOAWAY, HEADERS, RST_STREAM, streamIds, WHOLE_MESSAGE } from './testing/frames.ts';
-import { clientFor, closeOf, ignoreError, itemOf, Recorder, serveForTest } from './testing/peers.ts';
+import { clientFor, closeOf, ignoreError, itemOf, serveForTest } from './testing/peers.ts';
 
 const POST = { ':method': 'POST' };
 

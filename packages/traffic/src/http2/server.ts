@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '@lictor/base';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { Caller, HttpFailure, HttpHandler, ServedConnection } from '../http/exchange.ts';
-import type { HeaderLimit } from '../http/header-limits.ts';
+import type { HeaderLimit } from '../http/headers.ts';
 import { ServerSession, type ServerSessionOwner } from './core/server-session.ts';
 import { MAX_STREAMS } from './core/session.ts';
 import type { Stream, StreamHandler } from './core/stream.ts';

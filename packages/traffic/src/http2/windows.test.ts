@@ -3,7 +3,8 @@ import { createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'n
 import { createServer as createTcpServer, type Socket } from 'node:net';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { ignoreError, itemOf, listenForTest, poolFor, Recorder, requestOf } from './testing/peers.ts';
+import { listenForTest, Recorder, requestOf } from '../http/testing/peers.ts';
+import { ignoreError, itemOf, poolFor } from './testing/peers.ts';
 
 const MIB = 2 ** 20;
 const BODY = Buffer.alloc(20 * MIB);

@@ -1,18 +1,15 @@
 import { hash, X509Certificate } from 'node:crypto';
+import { memoised } from '@lictor/base';
 import { distinguishedName } from '../http/tls-variables.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
-import type { RequestFilter } from './request-filter.ts';
+import type { RequestFilter } from '../http/local-reply.ts';
 
 /** Tells the application the caller's identity, in the header `x-forwarded-client-cert` (XFCC) and in Envoy's format. */
 export function forwardClientCert(ownUri: string): RequestFilter {
-  const values = new WeakMap<AuthenticatedPeer, string>();
+  const valueOf = memoised((peer: AuthenticatedPeer) => encodeClientCert(ownUri, peer));
   return ({ caller: { peer }, headers, notes }) => {
     if (peer === undefined) return undefined;
-    let value = peer.relayedCert ?? values.get(peer);
-    if (value === undefined) {
-      value = encodeClientCert(ownUri, peer);
-      values.set(peer, value);
-    }
+    const value = peer.relayedCert ?? valueOf(peer);
     if (peer.relayedCert === undefined) notes.clientCert = value;
     headers.push('x-forwarded-client-cert', value);
     return undefined;

@@ -10,12 +10,11 @@ import {
 } from '@lictor/mesh/internal';
 import type { InboundSnapshot } from '@lictor/protocol/internal';
 import type { HttpRequest } from '../http/exchange.ts';
-import type { LocalReply } from '../http/local-reply.ts';
+import { badRequest, type LocalReply } from '../http/local-reply.ts';
 import { pathOf } from '../http/read-request.ts';
 import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { JwtResult } from './jwt/providers.ts';
 import type { Normalization } from './normalise.ts';
-import { badRequest } from './request-filter.ts';
 
 const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
 const ESCAPED_SLASH = /%2f/gi;

@@ -1,5 +1,5 @@
 import { ORIGINAL_PATH } from '../http/read-request.ts';
-import type { RequestFilter } from './request-filter.ts';
+import type { RequestFilter } from '../http/local-reply.ts';
 
 /** The header in which a gateway names the address of its client. */
 export const EXTERNAL_ADDRESS = 'x-envoy-external-address';

@@ -1,6 +1,6 @@
 import type { Mesh } from '@lictor/mesh/internal';
 import { pathOf } from '../http/read-request.ts';
-import { badRequest, type RequestFilter } from './request-filter.ts';
+import { badRequest, type RequestFilter } from '../http/local-reply.ts';
 
 export type Normalization = NonNullable<NonNullable<Mesh['HTTP']>['Incoming']>['RequestNormalization'];
 

@@ -12,7 +12,7 @@ import { JwtProviders } from './jwt/providers.ts';
 import { filterUnderscores, normalisePath } from './normalise.ts';
 import { type InboundLimits, limitRate } from './rate-limit.ts';
 import { adoptRelayedCaller } from './relayed-caller.ts';
-import type { RequestFilter } from './request-filter.ts';
+import type { RequestFilter } from '../http/local-reply.ts';
 import type { InboundSettings } from './settings.ts';
 
 /** The inbound layers of one snapshot, in the order in which a request passes them. */

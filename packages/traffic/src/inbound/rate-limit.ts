@@ -2,10 +2,9 @@ import { type Clock, FULL_BUCKET, TokenBucket } from '@lictor/base';
 import { canonicalisePath, compileRegex, type RateLimits, spellRulePath } from '@lictor/mesh/internal';
 import { foldName } from '@lictor/protocol/internal';
 import type { Counter, Counters } from '../counters/counter.ts';
-import type { LocalReply } from '../http/local-reply.ts';
+import type { LocalReply, RequestFilter } from '../http/local-reply.ts';
 import { pathOf } from '../http/read-request.ts';
 import { qualifiedNameOf } from '../identity/authenticate.ts';
-import type { RequestFilter } from './request-filter.ts';
 
 interface Rate {
   /** The sustained rate. 0 means no limit. */
@@ -56,8 +55,8 @@ export function limitRate({ InstanceLevel, PerSource }: InboundLimits, clock: Cl
       const nowMs = clock.monotonic();
       const refusal = own?.refusal(nowMs) ?? shared?.refusal(nowMs);
       if (refusal !== undefined) return refusal;
-      own?.take(nowMs);
-      shared?.take(nowMs);
+      own?.bucket.take(nowMs);
+      shared?.bucket.take(nowMs);
       return undefined;
     });
   };
@@ -81,23 +80,19 @@ function readingsOf(path: string): readonly string[] {
 class RequestLimit {
   /** Holds the bucket's level, whose memory is reused once the counter has been collected. */
   readonly counter: Counter;
-  readonly #bucket: TokenBucket;
+  readonly bucket: TokenBucket;
   readonly #reason: string;
 
   constructor({ RequestsPerSecond: perSecond, RequestsMaxBurst }: Rate, scope: string, counter: Counter) {
     this.counter = counter;
-    this.#bucket = new TokenBucket({ perSecond, burst: Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : perSecond) }, counter.values);
+    this.bucket = new TokenBucket({ perSecond, burst: Math.max(1, RequestsMaxBurst > 0 ? RequestsMaxBurst : perSecond) }, counter.values);
     this.#reason = `local_rate_limited: the limit for ${scope} is ${perSecond} per second`;
   }
 
   /** Returns the reply when the limit is reached. It takes no token from the bucket. */
   refusal(nowMs: number): LocalReply | undefined {
-    const waitMs = this.#bucket.waitMs(nowMs);
+    const waitMs = this.bucket.waitMs(nowMs);
     if (waitMs === 0) return undefined;
     return { status: 429, reason: this.#reason, flags: 'RL', headers: ['retry-after', String(Math.ceil(waitMs / 1000))] };
-  }
-
-  take(nowMs: number): void {
-    this.#bucket.take(nowMs);
   }
 }

@@ -2,7 +2,7 @@ import { CLIENT_CERT_HEADER, RELAYED_CALLER_PREFIX } from '@lictor/mesh/internal
 import { DEFAULT_PARTITION, maybeParseSpiffeId } from '@lictor/pki/internal';
 import { DEFAULT_NAMESPACE, type PeerTrustBundle } from '@lictor/protocol/internal';
 import { headerLines } from '../http/read-request.ts';
-import type { RequestFilter } from './request-filter.ts';
+import type { RequestFilter } from '../http/local-reply.ts';
 
 const RELAYED_CALLER = new RegExp(`^${RELAYED_CALLER_PREFIX}(.*)$`);
 

@@ -1,9 +1,10 @@
-import { DEFAULT_CONNECT_TIMEOUT_MS, type UpstreamSettings, usesHttp2 } from '@lictor/mesh/internal';
+import { DEFAULT_CONNECT_TIMEOUT_MS, localityTiers, type UpstreamSettings, usesHttp2, wantsGateway } from '@lictor/mesh/internal';
 import {
   type ChainTarget,
   foldName,
   type MeshEndpoint,
   parseDuration,
+  type ProxySnapshot,
   type ResolverNode,
   type UpstreamSnapshot,
 } from '@lictor/protocol/internal';
@@ -11,7 +12,9 @@ import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instan
 import type { Counter } from '../counters/counter.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
-import { emptyReasonOf, endpointTiers, type Origin } from './tiers.ts';
+
+/** The datacenter and locality in which the caller runs. */
+export type Origin = Pick<ProxySnapshot, 'Datacenter' | 'Locality'>;
 
 export interface TargetStatus {
   readonly id: string;
@@ -118,4 +121,31 @@ export class Clusters {
       maxPending: limits.maxPendingRequests,
     };
   }
+}
+
+/** Returns a target's endpoints, grouped into tiers in the order of preference. */
+function endpointTiers(
+  target: ChainTarget,
+  { Endpoints, Imports }: UpstreamSnapshot,
+  origin: Origin,
+): readonly (readonly MeshEndpoint[])[] {
+  if (target.Peer !== undefined && Imports?.[target.ID] === undefined) return [];
+  return localityTiers(target, Endpoints[target.ID] ?? [], origin.Locality);
+}
+
+/**
+ * Returns the reason that a caller gets when none of the targets has an endpoint. It begins with Envoy's text, because clients match on it.
+ */
+function emptyReasonOf(targets: readonly ChainTarget[], snapshot: UpstreamSnapshot): string {
+  const causes = targets.map(
+    ({ ID, Peer }) =>
+      snapshot.Error ||
+      `${ID} ${Peer !== undefined && snapshot.Imports?.[ID] === undefined ? 'is not exported by that peer' : 'has no healthy instances'}`,
+  );
+  return `no healthy upstream: ${[...new Set(causes)].join('; ')}`;
+}
+
+/** Whether the target is called directly although its mode asks for a mesh gateway. */
+export function lacksGateway(target: ChainTarget, { Endpoints }: UpstreamSnapshot, origin: Origin): boolean {
+  return wantsGateway(target, origin.Datacenter) && (Endpoints[target.ID] ?? []).some(({ ServerName }) => ServerName === undefined);
 }

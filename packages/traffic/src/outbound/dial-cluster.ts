@@ -1,5 +1,5 @@
 import type { Timer } from '@lictor/base';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { REFUSAL, type Refusal } from '../relay/end.ts';
 import { type Cluster, type ClusterName, EMPTY_WAIT_MS, type HostChoice } from './cluster.ts';
 import type { Host } from './host.ts';
 import { NO_CHAIN } from './layers.ts';

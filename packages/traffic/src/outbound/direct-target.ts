@@ -1,7 +1,7 @@
 import { readUpstreamSettings } from '@lictor/mesh/internal';
 import type { ChainLoadBalancer, MeshEndpoint, UpstreamSnapshot } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
-import type { Refusal } from '../relay/refusal.ts';
+import type { Refusal } from '../relay/end.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
 import { Clusters } from './clusters.ts';
 import { type CancelDial, dialCluster, type Dialed, type Dialer } from './dial-cluster.ts';

@@ -3,7 +3,7 @@ import { NS_PER_MS, type Warn } from '@lictor/mesh/internal';
 import { type ChainLoadBalancer, HTTP_TOKEN } from '@lictor/protocol/internal';
 import type { HttpLayer, HttpRequest } from '../http/exchange.ts';
 import type { HeaderList } from '../http/headers.ts';
-import { headerLines, queryValue, requestHeaderValues } from '../http/read-request.ts';
+import { cookieValues, queryValue, requestHeaderValues } from '../http/read-request.ts';
 import { EditedResponse } from './edited-response.ts';
 
 type HashPolicy = NonNullable<ChainLoadBalancer['HashPolicies']>[number];
@@ -60,7 +60,5 @@ function cookieReader(name: string, config: HashPolicy['CookieConfig'], random: 
 }
 
 function findCookie(headers: HeaderList, name: string): string | undefined {
-  const cookies = headerLines(headers, 'cookie').flatMap((line) => line.split(';').map((cookie) => cookie.trim()));
-  const value = cookies.find((cookie) => cookie.startsWith(`${name}=`))?.slice(name.length + 1);
-  return value?.replace(/^"(.*)"$/, '$1') || undefined;
+  return cookieValues(headers, name)[0]?.replace(/^"(.*)"$/, '$1') || undefined;
 }

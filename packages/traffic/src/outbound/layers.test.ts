@@ -197,7 +197,7 @@ describe('the bridge for gRPC over HTTP/1.1', () => {
       headers,
       body: 'hello',
       trailers: undefined,
-      hasEnded: true,
+      isComplete: true,
     });
   });
 
@@ -211,7 +211,7 @@ describe('the bridge for gRPC over HTTP/1.1', () => {
 
   it('holds at most 1 MiB back', () => {
     const call = answered({}, 'x'.repeat(2 ** 20 + 1), ['grpc-status', '0']);
-    expect(call).toMatchObject({ body: '', hasEnded: true });
+    expect(call).toMatchObject({ body: '', isComplete: true });
     expect(call.headers.slice(2, 4)).toEqual(['grpc-status', '14']);
   });
 
@@ -257,7 +257,7 @@ describe('mirroring', () => {
   it('copies the body, and gives a slow copy up instead of waiting (CVE-2024-34364)', () => {
     const mesh = new Harness({ mirror }, () => 'hold');
     const { sink } = mesh.call({ hasBody: true });
-    mesh.last.takesMore = false;
+    mesh.last.isFull = true;
     expect(sink.write(Buffer.from('data'))).toBe(true);
     expect(mesh.last).toMatchObject({ body: 'data', failure: undefined, request: { authority: 'api-shadow:80' } });
     sink.write(Buffer.alloc(1024 * 1024));

@@ -9,7 +9,7 @@ import {
 import { weightedChoice } from '../balancer/policies.ts';
 import type { HttpHandler, HttpLayer } from '../http/exchange.ts';
 import { completeHeaders, RequestIds, trustForwardedFor } from '../http/forwarded.ts';
-import { replyLocally, stack } from '../http/local-reply.ts';
+import { replyLocally, stackOf } from '../http/local-reply.ts';
 import { stripInternalHeaders } from '../inbound/internal-headers.ts';
 import type { Cluster } from './cluster.ts';
 import { abortLayer, delayLayer } from './faults.ts';
@@ -128,9 +128,4 @@ function timeoutsOf({ RequestTimeout = '0s', IdleTimeout = '0s' }: Destination, 
   const requestMs = start?.Type === 'resolver' ? (start.Resolver.RequestTimeout ?? 0) / NS_PER_MS : parseDuration(RequestTimeout);
   const limit = (ms = 0): number | undefined => (ms < 0 ? Infinity : ms || unset);
   return { requestMs: limit(requestMs), idleMs: limit(parseDuration(IdleTimeout)) };
-}
-
-function stackOf(layers: readonly (HttpLayer | undefined)[], last: HttpHandler): HttpHandler {
-  const configured = layers.filter((layer) => layer !== undefined);
-  return stack(configured, last);
 }

@@ -2,7 +2,7 @@ import { withoutPort } from '@lictor/mesh/internal';
 import type { EdgeRedirect, RouteMatch } from '@lictor/protocol/internal';
 import type { HttpHandler } from '../http/exchange.ts';
 import { getHeader } from '../http/headers.ts';
-import { replyLocally, stack } from '../http/local-reply.ts';
+import { replyLocally, stackOf } from '../http/local-reply.ts';
 import { type HeaderContext, headerLayer } from './modify-headers.ts';
 import { rewriteLayer } from './router.ts';
 
@@ -16,8 +16,5 @@ export function redirectHandler(match: RouteMatch, redirect: EdgeRedirect, conte
     const location = `${scheme}://${host}${IsDefaultPort === true || Port === 0 ? '' : `:${Port}`}${request.target === '*' ? '/' : request.target}`;
     return replyLocally(request, response, { status, reason: 'redirected', headers: ['location', location] });
   };
-  return stack(
-    layers.filter((layer) => layer !== undefined),
-    answer,
-  );
+  return stackOf(layers, answer);
 }

@@ -7,12 +7,11 @@ import { weightedChoice } from '../balancer/policies.ts';
 import type { Counter } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';
 import type { VariableContext } from '../http/variables.ts';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { REFUSAL, type Refusal } from '../relay/end.ts';
 import type { Cluster, ClusterDeps } from './cluster.ts';
-import { Clusters, type OtherLoad, type TargetStatus } from './clusters.ts';
+import { Clusters, lacksGateway, type Origin, type OtherLoad, type TargetStatus } from './clusters.ts';
 import { type CancelDial, dialCluster, type Dialed, type Dialer } from './dial-cluster.ts';
 import { chainHandler, noChain, upstreamHandler } from './layers.ts';
-import { lacksGateway, type Origin } from './tiers.ts';
 import type { Transport } from './transport.ts';
 
 export interface ConnectOptions {

@@ -50,7 +50,7 @@ async function start(protocol: string) {
   const api = upstreams.get('api') ?? expect.unreachable();
   /** Waits for the response to a call, and moves the clock only so that retries can run. */
   const answered = async (sent: Call = call(api.handle)): Promise<Call> => {
-    await expect.poll(() => clock.advance(sent.notes.retries * 50).then(() => sent.hasEnded), { interval: 5 }).toBe(true);
+    await expect.poll(() => clock.advance(sent.notes.retries * 50).then(() => sent.isComplete), { interval: 5 }).toBe(true);
     return sent;
   };
   return { ...instance, clock, registry, upstreams, api, update, answered };

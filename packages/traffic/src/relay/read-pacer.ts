@@ -1,5 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { ReadHandle } from '@lictor/base/system';
+import { memoised } from '@lictor/base';
+import { type ReadHandle, WriteBatch } from '@lictor/base/system';
+
+const ofProcess = new WriteBatch();
+const ofService = memoised((_service: ReadPacer) => new WriteBatch());
 
 /** The reads that one service may have in a turn. Each costs some tens of microseconds. */
 export const READS_PER_TURN = 16;
@@ -64,4 +68,13 @@ export class ReadPacer {
       if (handle.reading === true) handle.readStart();
     }
   };
+}
+
+/**
+ * Returns the batch of writes of the service whose code is running. Services do not share one, because a write and all that follows from it
+ * would be attributed to the service that began the batch.
+ */
+export function serviceWrites(): WriteBatch {
+  const service = ReadPacer.current();
+  return service === undefined ? ofProcess : ofService(service);
 }

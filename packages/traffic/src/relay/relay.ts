@@ -1,5 +1,4 @@
-import { REFUSAL, type Refusal } from './refusal.ts';
-import { type ByteEnd, type EndHandler, StreamFailure } from './end.ts';
+import { type ByteEnd, type EndHandler, REFUSAL, type Refusal, StreamFailure } from './end.ts';
 
 /** Counts the bytes of one relay. The metrics read it while the relay runs. */
 export interface RelayCounters {
@@ -38,7 +37,7 @@ export function relay(first: ByteEnd, second: ByteEnd, onDone: RelayDone): Relay
     first.abort(refusal);
     second.abort(refusal);
   };
-  const handler = (from: ByteEnd, to: ByteEnd, onData: (chunk: Buffer) => void): EndHandler => ({
+  const handler = (to: ByteEnd, onData: (chunk: Buffer) => void): EndHandler => ({
     onData,
     onFinish: () => to.finish(),
     onDrain: () => to.resume(),
@@ -46,13 +45,13 @@ export function relay(first: ByteEnd, second: ByteEnd, onDone: RelayDone): Relay
   });
 
   first.attach(
-    handler(first, second, (chunk) => {
+    handler(second, (chunk) => {
       counters.forward += chunk.length;
       if (!second.write(chunk)) first.pause();
     }),
   );
   second.attach(
-    handler(second, first, (chunk) => {
+    handler(first, (chunk) => {
       counters.backward += chunk.length;
       if (!first.write(chunk)) second.pause();
     }),

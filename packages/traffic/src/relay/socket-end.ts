@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { REFUSAL, type Refusal } from './refusal.ts';
-import type { ByteEnd, EndHandler } from './end.ts';
+import { type ByteEnd, type EndHandler, REFUSAL, type Refusal } from './end.ts';
 import { Outbox } from './outbox.ts';
 import { readShared } from './shared-read.ts';
 

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { REFUSAL, type Refusal } from '../relay/end.ts';
 import { readAdmission, ADMISSION_PROTOCOL } from './admission-frame.ts';
 
 const frame = (code: number, payload: string): Buffer => Buffer.concat([Buffer.of(code, 0, payload.length), Buffer.from(payload)]);

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
-import { REFUSAL, type Refusal } from '../relay/refusal.ts';
+import { REFUSAL, type Refusal } from '../relay/end.ts';
 
 /**
  * When both sides agree on this ALPN protocol, the callee first sends an admission frame, which says whether it accepts the connection.

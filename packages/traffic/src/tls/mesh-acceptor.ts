@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket, TlsOptions } from 'node:tls';
 import { authenticate, type AuthenticatedPeer, type RefusedPeer } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
-import type { Refusal } from '../relay/refusal.ts';
+import type { Refusal } from '../relay/end.ts';
 import { type PlaintextPlan, TlsAcceptor, type TlsAcceptorDeps } from './tls-acceptor.ts';
 import { applicationProtocols, PLAIN_PROTOCOL, sendAcceptance, sendRefusal, ADMISSION_PROTOCOL } from './admission-frame.ts';
 

@@ -3,7 +3,7 @@ import { messageOf } from '@lictor/base';
 import type { Warn } from '@lictor/mesh/internal';
 import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ServiceContext } from '../../runtime/service-context.ts';
-import { retireConnections } from '../gateway-listener.ts';
+import { retireConnections } from '../listener-set.ts';
 import type { Drainable } from '../gateway.ts';
 import { SniRouter, type SniTarget } from '../sni/sni-router.ts';
 import { EdgePort, revisionOf } from './edge-port.ts';

@@ -23,7 +23,7 @@ export class ExternalService implements ApplicationTarget {
 
   constructor(context: ServiceContext, serverName: string) {
     this.#dialer = new TargetDialer(context, serverName);
-    this.handle = this.#dialer.handle;
+    this.handle = this.#dialer.target.handle;
   }
 
   /** Why the service's TLS files are unusable, which fails every connection to it. Undefined when they are usable or not needed. */
@@ -50,7 +50,7 @@ export class ExternalService implements ApplicationTarget {
     }
     this.#dialer.update({ ...service, Endpoints }, Inbound.Protocol, this.#tls);
     // Pooled connections were verified with the previous TLS settings, so they are not reused once those have changed.
-    if (revision !== this.#revision) this.#dialer.retire();
+    if (revision !== this.#revision) this.#dialer.target.retire();
     this.#revision = revision;
   }
 
@@ -59,7 +59,7 @@ export class ExternalService implements ApplicationTarget {
   }
 
   close(): void {
-    this.#dialer.drain();
+    this.#dialer.target.drain();
   }
 }
 

@@ -11,7 +11,6 @@ import {
   dialApplication,
   type DialDone,
   DirectTarget,
-  type HttpHandler,
   type HttpPool,
   unavailable,
 } from '@lictor/traffic/internal';
@@ -19,9 +18,8 @@ import type { ServiceContext } from '../../runtime/service-context.ts';
 
 /** Balances TCP connections or HTTP requests over the instances of a gateway's target, without adding the mesh's mutual TLS. */
 export class TargetDialer {
-  readonly handle: HttpHandler;
+  readonly target: DirectTarget;
   readonly #context: ServiceContext;
-  readonly #target: DirectTarget;
   /** The TLS options that a terminating gateway dials with, or the error that makes them unusable. Undefined for plain TCP. */
   #tls: ConnectionOptions | Error | undefined;
 
@@ -33,8 +31,7 @@ export class TargetDialer {
       createPool: (destination: Destination, protocol: string) => this.#createPool(destination, protocol),
     };
     this.#context = context;
-    this.#target = new DirectTarget({ clock, random, logger: logger.named('gateway'), transport, counters });
-    this.handle = this.#target.handle;
+    this.target = new DirectTarget({ clock, random, logger: logger.named('gateway'), transport, counters });
   }
 
   update(
@@ -45,12 +42,12 @@ export class TargetDialer {
     const config = new OpaqueConfig(this.#context.snapshot?.Inbound.Config, () => undefined);
     const connectTimeoutMs = ConnectTimeoutMs ?? (config.count('connect_timeout_ms') || DEFAULT_CONNECT_TIMEOUT_MS);
     this.#tls = tls;
-    this.#target.update({ name: ServerName, protocol, endpoints: Endpoints, connectTimeoutMs, balancer: LoadBalancer });
+    this.target.update({ name: ServerName, protocol, endpoints: Endpoints, connectTimeoutMs, balancer: LoadBalancer });
   }
 
   /** Connects to an instance, and calls back once with a paused socket or an error. It never calls back synchronously. */
   dial(done: DialDone): CancelDial {
-    return this.#target.dial<Socket>(
+    return this.target.dial<Socket>(
       {
         dialHost: (host, _timeoutMs, hostDone) =>
           this.#connect(host, (outcome) => hostDone(typeof outcome === 'string' ? unavailable(outcome) : { connection: outcome })),
@@ -61,16 +58,6 @@ export class TargetDialer {
         else done(new Error(outcome.reason), undefined);
       },
     );
-  }
-
-  /** Stops reusing the pooled connections, so that later requests open new ones. */
-  retire(): void {
-    this.#target.retire();
-  }
-
-  /** Closes each pooled connection when its requests have ended. */
-  drain(): void {
-    this.#target.drain();
   }
 
   #createPool(destination: Destination, protocol: string): HttpPool {

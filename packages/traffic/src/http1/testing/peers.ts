@@ -1,24 +1,14 @@
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { FakeClock } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 import { onTestFinished } from 'vitest';
-import {
-  type Caller,
-  type Dial,
-  type HttpFailure,
-  type HttpHandler,
-  type HttpRequest,
-  RequestNotes,
-  type ResponseSink,
-} from '../../http/exchange.ts';
-import type { HeaderList } from '../../http/headers.ts';
-import { boundPort } from '../../relay/listen.ts';
+import type { Dial, HttpHandler, HttpRequest, ResponseSink } from '../../http/exchange.ts';
+import { CALLER, listenForTest, Recorder, requestOf } from '../../http/testing/peers.ts';
 import { createHttp1Pool, type Http1PoolOptions } from '../pool.ts';
 import { type Http1ServerOptions, serveHttp1 } from '../server-connection.ts';
 
 const HOST = '127.0.0.1';
-export const CALLER: Caller = { host: HOST, port: 1, peer: undefined };
 export const GET = 'GET / HTTP/1.1\r\nhost: api\r\n\r\n';
 export const OK = 'HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok';
 export const UPGRADE = 'GET / HTTP/1.1\r\nhost: api\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n';
@@ -58,59 +48,6 @@ export class RawPeer {
   }
 }
 
-/** A sink of either direction that keeps what it gets. */
-export class RecordingSink implements ResponseSink {
-  status = 0;
-  headers: HeaderList = [];
-  body = '';
-  trailers: HeaderList | undefined;
-  failure: HttpFailure | undefined;
-  isComplete = false;
-  hasRoom = true;
-  resumes = 0;
-
-  head(status: number, headers: HeaderList, hasBody: boolean): void {
-    this.status = status;
-    this.headers = headers;
-    this.isComplete = !hasBody;
-  }
-
-  write(chunk: Buffer): boolean {
-    this.body += chunk.toString('latin1');
-    return this.hasRoom;
-  }
-
-  end(trailers?: HeaderList): void {
-    this.trailers = trailers;
-    this.isComplete = true;
-  }
-
-  resume(): void {
-    this.resumes++;
-  }
-
-  abort(failure: HttpFailure): void {
-    this.failure = failure;
-  }
-
-  async settled(): Promise<this> {
-    await when(() => this.isComplete || this.failure);
-    return this;
-  }
-}
-
-/** Listens on a free port until the test ends. */
-export async function listenForTest(server: Server): Promise<number> {
-  const sockets: Socket[] = [];
-  server.on('connection', (socket) => sockets.push(socket));
-  onTestFinished(() => {
-    server.close();
-    for (const socket of sockets) socket.destroy();
-  });
-  await once(server.listen(0, HOST), 'listening');
-  return boundPort(server, 0);
-}
-
 export function connectRaw(port: number): RawPeer {
   return new RawPeer(connect({ host: HOST, port, allowHalfOpen: true }));
 }
@@ -125,14 +62,14 @@ export function dialTo(port: number): Dial {
 /** One served connection with a raw client. Without a handler, the test answers the `calls` itself. */
 export async function serveRawClient({ handler, ...options }: Partial<Http1ServerOptions> & { handler?: HttpHandler } = {}) {
   const clock = new FakeClock();
-  const calls: { request: HttpRequest; response: ResponseSink; sink: RecordingSink }[] = [];
+  const calls: { request: HttpRequest; response: ResponseSink; sink: Recorder }[] = [];
   const record: HttpHandler = (request, response) => {
-    const sink = new RecordingSink();
+    const sink = new Recorder();
     calls.push({ request, response, sink });
     return sink;
   };
   const server = createServer({ pauseOnConnect: true });
-  const client = connectRaw(await listenForTest(server));
+  const client = connectRaw((await listenForTest(server)).port);
   const [socket] = (await once(server, 'connection')) as [Socket];
   const connection = serveHttp1(socket, CALLER, handler ?? record, { clock, ...options });
   const call = (text: string) => {
@@ -147,16 +84,12 @@ export async function serveRawClient({ handler, ...options }: Partial<Http1Serve
 export async function poolToRawServer({ dial, ...options }: Partial<Http1PoolOptions> & { dial?: Dial } = {}) {
   const clock = new FakeClock();
   const peers: RawPeer[] = [];
-  const port = await listenForTest(createServer({ allowHalfOpen: true }, (socket) => peers.push(new RawPeer(socket))));
+  const { port } = await listenForTest(createServer({ allowHalfOpen: true }, (socket) => peers.push(new RawPeer(socket))));
   const pool = createHttp1Pool(dial ?? dialTo(port), { clock, ...options });
   onTestFinished(() => pool.close('the test has ended'));
   const send = (request: Partial<HttpRequest> = {}) => {
-    const response = new RecordingSink();
-    const plain = { method: 'GET', target: '/', authority: 'api', headers: [], hasBody: false, upgrade: '' };
-    return {
-      response,
-      body: pool.handle({ ...plain, version: 'HTTP/1.1', caller: CALLER, notes: new RequestNotes(), ...request }, response),
-    };
+    const response = new Recorder();
+    return { response, body: pool.handle(requestOf({ version: 'HTTP/1.1', ...request }), response) };
   };
   const peer = (position: number) => when(() => peers[position]?.text !== '' && peers[position]);
   return { clock, pool, peers, peer, send };

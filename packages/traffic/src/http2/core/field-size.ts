@@ -1,4 +1,4 @@
-import { MAX_HEADER_BYTES } from '../../http/header-limits.ts';
+import { MAX_HEADER_BYTES } from '../../http/headers.ts';
 import { huffmanLength } from './huffman.ts';
 
 export const MAX_FIELDS = 1024;

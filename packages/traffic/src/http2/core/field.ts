@@ -1,7 +1,6 @@
+import { HEADER_NAME, HEADER_VALUE, trimBlanks } from '../../http/headers.ts';
 import { FIELD_OVERHEAD_BYTES } from './field-size.ts';
 
-export const NAME = /^[-!#$%&'*+.^_`|~0-9a-z]+$/;
-export const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 /** RFC 9113, section 8.2.2 forbids these headers, which describe a connection of HTTP/1. */
 export const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
   'connection',
@@ -43,24 +42,11 @@ export function createField(name: string, received: string): Field {
   return { name, value, size: name.length + received.length + FIELD_OVERHEAD_BYTES, kind: kindOf(name, value) };
 }
 
-/** Receivers refuse a value with blanks around it. `trim` would also remove the byte 0xA0, in which UTF-8 text can end. */
-export function trimBlanks(value: string): string {
-  let start = 0;
-  let end = value.length;
-  while (start < end && isBlank(value.charCodeAt(start))) start++;
-  while (end > start && isBlank(value.charCodeAt(end - 1))) end--;
-  return value.slice(start, end);
-}
-
-function isBlank(code: number): boolean {
-  return code === 0x20 || code === 0x09;
-}
-
 function kindOf(name: string, value: string): Field['kind'] {
   const form = FORMS.get(name);
   if (form?.test(value) === true) return 'read';
   if (form !== undefined) return name === 'host' ? 'dropped' : 'malformed';
-  if (!NAME.test(name)) return /^:|[A-Z]/.test(name) ? 'malformed' : 'dropped';
+  if (!HEADER_NAME.test(name)) return /^:|[A-Z]/.test(name) ? 'malformed' : 'dropped';
   if (CONNECTION_HEADERS.has(name) || (name === 'te' && value.toLowerCase() !== 'trailers')) return 'malformed';
-  return VALUE.test(value) ? 'plain' : 'dropped';
+  return HEADER_VALUE.test(value) ? 'plain' : 'dropped';
 }

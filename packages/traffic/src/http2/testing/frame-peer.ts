@@ -3,11 +3,11 @@ import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { FakeClock } from '@lictor/base/testing';
 import type { HttpHandler, HttpRequest, ResponseSink } from '../../http/exchange.ts';
+import { Recorder, requestOf } from '../../http/testing/peers.ts';
 import { FRAME_HEAD_BYTES, GOAWAY, PREFACE, RST_STREAM, SETTINGS } from '../core/frame.ts';
 import { createHttp2Pool } from '../pool.ts';
 import { serveHttp2 } from '../server.ts';
 import { CLIENT_PREFACE, frame } from './frames.ts';
-import { Recorder, requestOf } from './peers.ts';
 
 interface Frame {
   readonly type: number;

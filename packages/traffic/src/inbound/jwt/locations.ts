@@ -1,7 +1,7 @@
 import type { JwtProvider } from '@lictor/mesh/internal';
 import type { HttpRequest } from '../../http/exchange.ts';
 import { removeHeader } from '../../http/headers.ts';
-import { pathOf } from '../../http/read-request.ts';
+import { cookieValues, headerLines, pathOf } from '../../http/read-request.ts';
 
 /** A place in a request where a provider looks for its token. */
 export interface Location {
@@ -22,7 +22,7 @@ export function compileLocations({ Locations }: JwtProvider): readonly Location[
 function inHeader(name: string, valuePrefix: string, isForwarded: boolean): Location {
   const prefix = valuePrefix.toLowerCase();
   const find: Location['find'] = (request) =>
-    valuesOf(request, name)
+    headerLines(request.headers, name)
       .filter((value) => value.slice(0, prefix.length).toLowerCase() === prefix)
       .map((value) => value.slice(prefix.length).trim());
   return isForwarded ? { find } : { find, remove: ({ headers }) => removeHeader(headers, name) };
@@ -43,16 +43,5 @@ function inQuery(name: string): Location {
 }
 
 function inCookie(name: string): Location {
-  return {
-    find: (request) =>
-      valuesOf(request, 'cookie')
-        .flatMap((line) => line.split(';'))
-        .map((cookie) => cookie.trim())
-        .filter((cookie) => cookie.startsWith(`${name}=`))
-        .map((cookie) => cookie.slice(name.length + 1).replace(/^"|"$/g, '')),
-  };
-}
-
-function valuesOf({ headers }: HttpRequest, name: string): string[] {
-  return headers.filter((_value, at) => at % 2 === 1 && headers[at - 1] === name);
+  return { find: ({ headers }) => cookieValues(headers, name).map((value) => value.replace(/^"|"$/g, '')) };
 }

@@ -9,45 +9,9 @@ import {
   RequestNotes,
   type ResponseSink,
 } from '../../http/exchange.ts';
-import type { HeaderList } from '../../http/headers.ts';
+import { Recorder, requestOf } from '../../http/testing/peers.ts';
 import { ChainUpstream } from '../upstream.ts';
 import { snapshotOf, type UpstreamPlan } from './snapshot.ts';
-
-export class Recorder implements ResponseSink {
-  status = 0;
-  headers: HeaderList = [];
-  body = '';
-  trailers: HeaderList | undefined;
-  hasEnded = false;
-  failure: HttpFailure | undefined;
-  resumes = 0;
-  takesMore = true;
-
-  head(status: number, headers: HeaderList, hasBody: boolean): void {
-    if (this.status !== 0) throw new Error('a second head');
-    this.status = status;
-    this.headers = headers;
-    this.hasEnded = !hasBody;
-  }
-
-  write(chunk: Buffer): boolean {
-    this.body += chunk.toString();
-    return this.takesMore;
-  }
-
-  end(trailers?: HeaderList): void {
-    this.hasEnded = true;
-    this.trailers = trailers;
-  }
-
-  resume(): void {
-    this.resumes++;
-  }
-
-  abort(failure: HttpFailure): void {
-    this.failure = failure;
-  }
-}
 
 /** A request as its client sees it, and as an instance does. */
 export type Call = Recorder & { readonly sink: BodySink; readonly notes: RequestNotes };
@@ -56,11 +20,10 @@ export type Arrival = Recorder & { readonly port: number; readonly request: Http
 export const MIRROR_PORT = 99;
 
 export function call(handler: HttpHandler, fields: Partial<HttpRequest> = {}): Call {
-  const notes = new RequestNotes();
   const caller = { host: '127.0.0.2', port: 4000, peer: undefined };
-  const head = { method: 'GET', target: '/', authority: 'api:80', hasBody: false, upgrade: '', version: 'HTTP/1.1' } as const;
+  const request = requestOf({ authority: 'api:80', version: 'HTTP/1.1', caller, ...fields });
   const recorder = new Recorder();
-  return Object.assign(recorder, { notes, sink: handler({ ...head, headers: [], caller, notes, ...fields }, recorder) });
+  return Object.assign(recorder, { notes: request.notes, sink: handler(request, recorder) });
 }
 
 /** An upstream whose instances are handlers, told apart by their ports. It opens no sockets. */

@@ -1,9 +1,13 @@
+import { lstatSync, rmSync } from 'node:fs';
+import { link, rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
+import { dirname, join } from 'node:path';
 import { joinHostPort, type Logger } from '@lictor/base';
 import { listenerHandleOf } from '@lictor/base/system';
-import { listen, type ListenAddress, listenOnHandle } from '@lictor/traffic/internal';
+import { isAbandonedSocket, listen, type ListenAddress, listenOnHandle } from '@lictor/traffic/internal';
 import type { ListeningSockets } from './listening-sockets.ts';
-import { listenAtLink, removerOf } from './socket-file.ts';
+
+let stagedCount = 0;
 
 /** Asks the predecessor for the handle of a listening socket. The result is undefined when it has none under this key. */
 export type TakeSocket = (key: string) => Promise<object | undefined>;
@@ -69,4 +73,36 @@ export class SocketKeeper {
       if (!this.isShared) removeFile?.();
     });
   }
+}
+
+/**
+ * Binds the socket under a temporary name and links it to its path, so that closing the server leaves the path in place. Node removes the
+ * file at which a Unix socket was bound when it closes the server, even while another process listens on that socket.
+ * @returns false when that fails, as for a path in use or a file system without hard links. The server does not listen then
+ */
+async function listenAtLink(server: Server, address: ListenAddress, path: string, logger: Logger): Promise<boolean> {
+  const staged = join(dirname(path), `.${process.pid.toString(36)}-${(stagedCount++).toString(36)}`);
+  try {
+    if (await isAbandonedSocket(path)) await rm(path);
+    await listen(server, { ...address, socketPath: staged }, logger);
+    await link(staged, path);
+    await rm(staged);
+    return true;
+  } catch {
+    if (server.listening) await new Promise((resolve) => server.close(resolve));
+    return false;
+  }
+}
+
+/** Returns a function that removes the file which is now at the path, unless another one has taken its place by then. */
+function removerOf(path: string): () => void {
+  const inodeNow = (): number | undefined => lstatSync(path, { throwIfNoEntry: false })?.ino;
+  const inode = inodeNow();
+  return () => {
+    try {
+      if (inodeNow() === inode) rmSync(path, { force: true });
+    } catch {
+      // A file that stays has no listener, so the next proxy replaces it.
+    }
+  };
 }

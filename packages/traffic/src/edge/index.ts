@@ -1,1 +1,0 @@
-export { createEdgeHandler } from './handler.ts';
