@@ -1,9 +1,8 @@
 import type { ACMPCAClient, CreateCertificateAuthorityRequest, IssueCertificateRequest } from '@aws-sdk/client-acm-pca';
 import { type Backoff, type Clock, longestBackoffMs, sleep } from '@lictor/base';
 import { PkiError } from '@lictor/pki/internal';
-import { awsCodeOf, describeSdkError } from '../aws/errors.ts';
 import { findAwsIdentity } from '../aws/identity.ts';
-import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
+import { awsCodeOf, createRequestHandler, describeSdkError, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
 
 const POLL_BACKOFF: Backoff = { firstMs: 100, maxMs: 5000 };

@@ -1,17 +1,20 @@
-import { createPublicKey } from 'node:crypto';
+import { createPublicKey, hash } from 'node:crypto';
+import type { IssueCertificateRequest } from '@aws-sdk/client-acm-pca';
 import type { Clock, Logger, Random } from '@lictor/base';
 import {
+  caCommonName,
   type CaProvider,
   type CaProviderOptions,
   type CaProviderState,
+  encodePem,
+  formatSpiffeId,
+  hasSubject,
   type LeafSigningRequest,
   parseCertificate,
   PkiError,
 } from '@lictor/pki/internal';
 import { PcaClient } from './client.ts';
-import { AWS_PCA_CONFIG_KEYS, type AwsPcaConfig, parseAwsPcaConfig, regionOfCa } from './config.ts';
-import { createCa } from './create-ca.ts';
-import { type CertificateContent, leafContent, rootContent } from './templates.ts';
+import { AWS_PCA_CONFIG_KEYS, type AwsPcaConfig, type KeyAlgorithm, parseAwsPcaConfig, regionOfCa } from './config.ts';
 
 export interface AwsPcaDeps {
   readonly clock: Clock;
@@ -35,6 +38,19 @@ interface Root {
   readonly notAfterMs: number;
   readonly isRsa: boolean;
 }
+
+/** How many CAs of one kind can be created and given up within the five minutes for which AWS remembers a token. */
+const MAX_TOKENS = 8;
+
+export interface NewCa extends Pick<CaProviderOptions, 'clusterId' | 'datacenter'> {
+  readonly keyAlgorithm: KeyAlgorithm;
+}
+
+/** This name has a blank, so that no client can take it for the name of a host. */
+const NEUTRAL_NAME = 'Lictor mesh';
+
+/** The part of `IssueCertificate` that decides what a certificate contains. */
+export type CertificateContent = Pick<IssueCertificateRequest, 'Csr' | 'TemplateArn' | 'ApiPassthrough'>;
 
 /** Creates an instance of the provider `aws-pca`. It takes credentials, and the region of a new CA, from the environment. */
 export function createAwsPcaProvider(deps: AwsPcaDeps): CaProvider {
@@ -161,4 +177,68 @@ function rootOf(pem: string): Root {
 
 function notInitialized(): PkiError {
   return new PkiError('not-initialized', 'provider not initialized');
+}
+
+/**
+ * Creates a root CA with Consul's name and tags, and returns its ARN. AWS bills each CA by the month, so the call's idempotency token follows
+ * from the configuration: a leader that repeats the work of a failed attempt within five minutes gets the same CA.
+ */
+async function createCa(client: PcaClient, ca: NewCa, random: Random, signal: AbortSignal | undefined): Promise<string> {
+  const { clusterId, datacenter, keyAlgorithm } = ca;
+  for (let attempt = 0; attempt < MAX_TOKENS; attempt++) {
+    const arn = await client.create(
+      {
+        CertificateAuthorityType: 'ROOT',
+        CertificateAuthorityConfiguration: {
+          Subject: { CommonName: caCommonName('aws', clusterId, random) },
+          KeyAlgorithm: keyAlgorithm,
+          SigningAlgorithm: keyAlgorithm === 'EC_prime256v1' ? 'SHA256WITHECDSA' : 'SHA256WITHRSA',
+        },
+        RevocationConfiguration: { CrlConfiguration: { Enabled: false } },
+        IdempotencyToken: hash('sha256', [clusterId, datacenter, keyAlgorithm, attempt].join()).slice(0, 32),
+        Tags: [
+          { Key: 'consul_cluster_id', Value: clusterId },
+          { Key: 'consul_datacenter', Value: datacenter },
+        ],
+      },
+      signal,
+    );
+    // The CA exists now, so its ARN must reach the state even when its status cannot be read. Otherwise every retry would leave one behind.
+    const status = await client.status(arn, signal).catch(() => undefined);
+    if (status === 'FAILED') throw new Error(`AWS has failed to create ${arn}`);
+    // The token may lead to a CA that was deleted a moment ago, after a rotation that was refused.
+    if (status !== 'DELETED' && status !== 'DISABLED') return arn;
+  }
+  throw new Error(`${MAX_TOKENS} private CAs were created and given up within five minutes: try again later`);
+}
+
+function rootContent(caArn: string, csrPem: string): CertificateContent {
+  return { Csr: Buffer.from(csrPem), TemplateArn: templateArn(caArn, 'RootCACertificate') };
+}
+
+/**
+ * Consul's template copies the subject and the names from the request. It is used wherever that is right, because IAM policies may allow no
+ * other. Otherwise the call replaces both: an agent's first request has a placeholder for the trust domain, and servers do not check a subject,
+ * whose common name some TLS clients accept as a host name.
+ */
+function leafContent(caArn: string, { csr, id }: LeafSigningRequest): CertificateContent {
+  const Csr = Buffer.from(encodePem('CERTIFICATE REQUEST', csr.raw));
+  const { uris, dnsNames, ips } = csr.extensions.names;
+  const uri = formatSpiffeId(id);
+  if (uris[0] === uri && !hasSubject(csr)) return { Csr, TemplateArn: templateArn(caArn, 'EndEntityCertificate') };
+  const SubjectAlternativeNames = [
+    { UniformResourceIdentifier: uri },
+    ...dnsNames.map((DnsName) => ({ DnsName })),
+    ...ips.map((IpAddress) => ({ IpAddress })),
+  ];
+  return {
+    Csr,
+    TemplateArn: templateArn(caArn, 'EndEntityCertificate_APIPassthrough'),
+    ApiPassthrough: { Subject: { CommonName: NEUTRAL_NAME }, Extensions: { SubjectAlternativeNames } },
+  };
+}
+
+/** A template is named in the partition of its CA, such as `aws` or `aws-us-gov`. */
+function templateArn(caArn: string, name: string): string {
+  return `arn:${caArn.split(':')[1]}:acm-pca:::template/${name}/V1`;
 }

@@ -1,14 +1,16 @@
 import { readFile } from 'node:fs/promises';
 import type { AwsAccess, AwsCredentials, AwsEndpoint, AwsIdentity } from './access.ts';
-import { regionalEndpoint } from './endpoints.ts';
+import { iamEndpoint, regionalEndpoint } from './endpoints.ts';
 import { sendQuery, textAt } from './query.ts';
 import { createRequestHandler } from './request-handler.ts';
-import { signRequest } from './signed-request.ts';
+import { type HeaderValues, type SignedRequest, signRequest } from './signed-request.ts';
 
 type CredentialSource = AwsIdentity['credentials'];
 
 /** Without a logger, the SDK writes advice to the console, between the lines of the agent's log. */
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
+
+const GET_CALLER_IDENTITY = 'Action=GetCallerIdentity&Version=2011-06-15';
 
 /**
  * Finds the region as other AWS tools do. Credentials are looked for when they are first needed.
@@ -36,6 +38,25 @@ export async function findConfiguredRegion({ profile }: AwsAccess): Promise<stri
     },
     profile ? { profile } : {},
   )();
+}
+
+/**
+ * Signs `sts:GetCallerIdentity` for another party to send, which thereby learns who has signed. The secret key stays on this machine.
+ * @param headers further headers that the signature covers, such as the ID of the server for which it is meant
+ */
+export async function signCallerIdentity({ sts, credentials }: AwsIdentity, headers: HeaderValues = {}): Promise<SignedRequest> {
+  return signRequest(sts, await credentials(), GET_CALLER_IDENTITY, headers);
+}
+
+/** Asks STS who the caller is, and signs `iam:GetRole` or `iam:GetUser` for that role or user. */
+export async function signOwnEntity(identity: AwsIdentity, headers: HeaderValues = {}): Promise<SignedRequest> {
+  const arn = textAt(await sendQuery(await signCallerIdentity(identity)), 'GetCallerIdentityResult', 'Arn');
+  const role = /:assumed-role\/([^/]+)/.exec(arn)?.[1];
+  const name = role ?? /:user\/(?:.*\/)?([^/]+)$/.exec(arn)?.[1];
+  if (name === undefined) throw new Error(`${arn} is neither an IAM user nor an IAM role`);
+  const kind = role === undefined ? 'User' : 'Role';
+  const body = `Action=Get${kind}&${kind}Name=${encodeURIComponent(name)}&Version=2010-05-08`;
+  return signRequest(iamEndpoint(identity.sts.region), await identity.credentials(), body, headers);
 }
 
 async function ownCredentials({ keys, profile, credentialsFile, stsEndpoint }: AwsAccess, region: string): Promise<CredentialSource> {

@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { messageOf } from '@lictor/base';
 import { readAnswer } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
 import type { HttpRequest, HttpResponse } from '@smithy/core/protocols';
@@ -9,6 +10,9 @@ export interface RequestHandler {
   updateHttpClientConfig(): void;
   httpHandlerConfigs(): Record<string, never>;
 }
+
+/** The messages of these errors quote the signed request, and with it the session token. */
+const QUOTES_REQUEST = /Signature/;
 
 /**
  * Sends the SDK's requests like all others of Lictor: with its trust in CAs, through the machine's web proxy, and with limits.
@@ -41,4 +45,16 @@ export function createRequestHandler(caPem = ''): RequestHandler {
 /** The options for one call of the SDK. */
 export function optionsOf(signal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
   return signal === undefined ? {} : { abortSignal: signal };
+}
+
+/** Returns the code with which AWS has refused a call of the SDK, or undefined for any other failure. */
+export function awsCodeOf(error: unknown): string | undefined {
+  return error instanceof Error && '$fault' in error ? error.name : undefined;
+}
+
+/** Describes an error of the SDK in one line without credentials. */
+export function describeSdkError(error: unknown): string {
+  const [code, [message = '']] = [awsCodeOf(error), messageOf(error).split('\n')];
+  if (code === undefined) return message;
+  return QUOTES_REQUEST.test(code) ? code : `${code}: ${message}`;
 }

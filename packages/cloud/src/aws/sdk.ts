@@ -25,6 +25,7 @@ export {
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 export { defaultProvider } from '@aws-sdk/credential-provider-node';
+export { Sha256 } from '@smithy/core/checksum';
 export { loadConfig } from '@smithy/core/config';
 export { buildQueryString, HttpResponse } from '@smithy/core/protocols';
-export { default as aws4 } from 'aws4';
+export { SignatureV4 } from '@smithy/signature-v4';

@@ -1,5 +1,9 @@
 import type { AwsCredentials, AwsEndpoint } from './access.ts';
 
+const FORM = 'application/x-www-form-urlencoded; charset=utf-8';
+/** The signer adds these headers in lower case, but Consul and Vault look for Go's canonical spelling. */
+const SIGNATURE_HEADERS = ['X-Amz-Security-Token', 'X-Amz-Date', 'Authorization'];
+
 export type HeaderValues = Readonly<Record<string, string>>;
 
 /** A request with Signature Version 4. AWS accepts it from any sender for 15 minutes, so it is a credential. */
@@ -18,11 +22,11 @@ export async function signRequest(
   body: string,
   headers: HeaderValues = {},
 ): Promise<SignedRequest> {
-  const { aws4 } = await import('./sdk.ts');
-  const signed = aws4.sign(
-    { service, region, method: 'POST', host: url.host, path: url.pathname, headers: { ...headers }, body },
-    credentials,
-  );
-  const { Host: _host, ...others } = signed.headers ?? {};
-  return { method: 'POST', url, headers: Object.fromEntries(Object.entries(others).map(([name, value]) => [name, String(value)])), body };
+  const { Sha256, SignatureV4 } = await import('./sdk.ts');
+  const { protocol, host, hostname, pathname: path } = url;
+  const own = { ...headers, 'Content-Type': headers['Content-Type'] ?? FORM, 'Content-Length': String(Buffer.byteLength(body)) };
+  const signer = new SignatureV4({ service, region, credentials, sha256: Sha256, applyChecksum: false });
+  const signed = await signer.sign({ method: 'POST', protocol, hostname, path, headers: { ...own, host }, body });
+  const added = SIGNATURE_HEADERS.map((name) => [name, signed.headers[name.toLowerCase()] ?? ''] as const);
+  return { method: 'POST', url, headers: { ...own, ...Object.fromEntries(added.filter(([, value]) => value !== '')) }, body };
 }

@@ -5,12 +5,29 @@ import { type Part, partsOf, type Steps } from '@lictor/base';
 import { SliceQueue, systemClock } from '@lictor/base/system';
 import type { HttpRequest } from '@smithy/core/protocols';
 import type { AwsAccess } from '../aws/access.ts';
-import { awsCodeOf, describeSdkError } from '../aws/errors.ts';
 import { findAwsIdentity } from '../aws/identity.ts';
-import { createRequestHandler, optionsOf } from '../aws/request-handler.ts';
+import { awsCodeOf, createRequestHandler, describeSdkError, optionsOf } from '../aws/request-handler.ts';
 import type * as Sdk from '../aws/sdk.ts';
 import { parseEndpoint } from '../http.ts';
-import type { ObjectStore, StoredObject } from './object-store.ts';
+
+export interface StoredObject {
+  readonly key: string;
+  readonly sizeBytes: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly modifiedAtMs: number;
+}
+
+/** Objects by key. Every method throws an error that names the action, the object and the cause. */
+export interface ObjectStore {
+  /** Stores all of `content` or nothing. A file is stored from its read stream. */
+  put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void>;
+  /** The caller reads the stream to its end, or destroys it. */
+  get(key: string, signal?: AbortSignal): Promise<Readable>;
+  /** Returns the objects whose keys begin with `prefix`, in the order of their keys. */
+  list(prefix: string, signal?: AbortSignal): Promise<StoredObject[]>;
+  /** An object that does not exist counts as deleted. One that Object Lock protects stays without an error. */
+  delete(key: string, signal?: AbortSignal): Promise<void>;
+}
 
 /** S3 takes 10,000 parts, so an object can have 78 GiB. A few parts are in memory at a time. */
 const PART_BYTES = 8 * 1024 * 1024;
@@ -73,7 +90,7 @@ class S3Store implements ObjectStore {
   }
 
   put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
-    return this.#explaining('write', key, async () => {
+    return this.#withErrorContext('write', key, async () => {
       const parts = partsOf(content, PART_BYTES);
       for await (const first of parts) {
         await (first.isLast ? this.#putWhole(key, first, signal) : this.#putInParts(key, first, parts, signal));
@@ -82,14 +99,14 @@ class S3Store implements ObjectStore {
   }
 
   get(key: string, signal?: AbortSignal): Promise<Readable> {
-    return this.#explaining('read', key, async () => {
+    return this.#withErrorContext('read', key, async () => {
       const { Body } = await this.#client.send(new this.#sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
       return Body as Readable;
     });
   }
 
   list(prefix: string, signal?: AbortSignal): Promise<StoredObject[]> {
-    return this.#explaining('list', prefix, async () => {
+    return this.#withErrorContext('list', prefix, async () => {
       const objects: StoredObject[] = [];
       let ContinuationToken: string | undefined;
       for (let pages = 0; pages < MAX_LIST_PAGES; pages++) {
@@ -106,7 +123,7 @@ class S3Store implements ObjectStore {
   }
 
   delete(key: string, signal?: AbortSignal): Promise<void> {
-    return this.#explaining('delete', key, async () => {
+    return this.#withErrorContext('delete', key, async () => {
       try {
         await this.#client.send(new this.#sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key }), optionsOf(signal));
       } catch (error) {
@@ -151,7 +168,7 @@ class S3Store implements ObjectStore {
     }
   }
 
-  async #explaining<T>(action: string, key: string, work: () => Promise<T>): Promise<T> {
+  async #withErrorContext<T>(action: string, key: string, work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (error) {

@@ -1,13 +1,30 @@
 import { createPrivateKey, hash, X509Certificate } from 'node:crypto';
 import { type CloudRequest, parseEndpoint } from '../../http.ts';
-import { during } from '../during.ts';
 import { formRequest, requestAuthorization, signAssertion } from '../oauth.ts';
-import type { Search } from '../search.ts';
-import { urlBelow } from '../url.ts';
-import type { AzureCloud } from './clouds.ts';
+import { during, type Environment, type Search, urlBelow } from '../search.ts';
+
+export interface AzureCloud {
+  readonly authority: string;
+  /** The address of the Resource Manager, which is also the resource for which tokens are issued. */
+  readonly manager: string;
+}
+
+const CLOUDS: ReadonlyMap<string, AzureCloud> = new Map([
+  ['AZUREPUBLICCLOUD', { authority: 'https://login.microsoftonline.com/', manager: 'https://management.azure.com/' }],
+  ['AZUREUSGOVERNMENTCLOUD', { authority: 'https://login.microsoftonline.us/', manager: 'https://management.usgovcloudapi.net/' }],
+  ['AZURECHINACLOUD', { authority: 'https://login.chinacloudapi.cn/', manager: 'https://management.chinacloudapi.cn/' }],
+]);
 
 const PRINCIPAL_KEYS = ['tenant_id', 'client_id', 'secret_access_key'];
 const JWT_ASSERTION = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer';
+
+/** @throws Error for an unknown AZURE_ENVIRONMENT */
+export function azureCloudOf(env: Environment): AzureCloud {
+  const name = env['AZURE_ENVIRONMENT'] || 'AzurePublicCloud';
+  const cloud = CLOUDS.get(name.toUpperCase());
+  if (cloud === undefined) throw new Error(`AZURE_ENVIRONMENT names the unknown cloud ${JSON.stringify(name)}`);
+  return { ...cloud, authority: env['AZURE_AUTHORITY_HOST'] || cloud.authority };
+}
 
 /**
  * Logs in with the first of: the secret of the entry or of the `ARM_` variables, the secret, certificate, password or federated token of the

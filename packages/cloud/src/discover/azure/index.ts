@@ -1,12 +1,8 @@
 import { schema } from '@lictor/protocol/internal';
 import { parseEndpoint } from '../../http.ts';
-import { during } from '../during.ts';
 import { fields, requestJson } from '../json.ts';
-import { readPages } from '../pages.ts';
-import type { Search } from '../search.ts';
-import { urlBelow } from '../url.ts';
-import { azureCloudOf } from './clouds.ts';
-import { logInToAzure } from './credentials.ts';
+import { during, readPages, type Search, urlBelow } from '../search.ts';
+import { azureCloudOf, logInToAzure } from './credentials.ts';
 
 /** This is the version that go-discover asks for, which has both lists. */
 const API_VERSION = '2015-06-15';

@@ -1,11 +1,9 @@
 import { join } from 'node:path';
 import { schema } from '@lictor/protocol/internal';
-import { parseEndpoint } from '../../http.ts';
-import { during } from '../during.ts';
+import { type CloudRequest, parseEndpoint } from '../../http.ts';
 import { fields, parseJson, requestJson, requestText } from '../json.ts';
 import { formRequest, requestAuthorization, signAssertion } from '../oauth.ts';
-import type { Search } from '../search.ts';
-import { metadataRequest } from './metadata.ts';
+import { during, type Search, urlBelow } from '../search.ts';
 
 const SCOPE = 'https://www.googleapis.com/auth/compute.readonly';
 const TOKEN_URL = 'https://oauth2.googleapis.com/token';
@@ -52,6 +50,12 @@ export async function logInToGoogle(search: Search): Promise<string> {
   const text = await readText(ofGcloud).catch(() => undefined);
   if (text !== undefined) return logInWithFile(ofGcloud, text, search);
   return requestAuthorization(metadataRequest(search, 'instance', 'service-accounts', 'default', 'token'));
+}
+
+/** Makes a request to the metadata service of this instance. */
+export function metadataRequest({ env, signal }: Search, ...path: readonly string[]): CloudRequest {
+  const service = parseEndpoint(`http://${env['GCE_METADATA_HOST'] || 'metadata.google.internal'}`, 'GCE_METADATA_HOST');
+  return { url: urlBelow(service, ['computeMetadata', 'v1', ...path]), headers: { 'metadata-flavor': 'Google' }, isDirect: true, signal };
 }
 
 async function logInWithFile(path: string, text: string, search: Search): Promise<string> {

@@ -1,12 +1,8 @@
 import { schema } from '@lictor/protocol/internal';
 import { parseEndpoint } from '../../http.ts';
-import { during } from '../during.ts';
 import { fields, requestJson, requestText } from '../json.ts';
-import { readPages } from '../pages.ts';
-import type { Search } from '../search.ts';
-import { urlBelow } from '../url.ts';
-import { logInToGoogle } from './credentials.ts';
-import { metadataRequest } from './metadata.ts';
+import { during, readPages, type Search, urlBelow } from '../search.ts';
+import { logInToGoogle, metadataRequest } from './credentials.ts';
 
 /** A project has more than a hundred zones, and each takes a request. */
 const ZONES_AT_ONCE = 8;

@@ -1,9 +1,7 @@
 import { joinHostPort } from '@lictor/base';
 import { schema } from '@lictor/protocol/internal';
 import { fields, requestJson } from '../json.ts';
-import { readPages } from '../pages.ts';
-import type { Search } from '../search.ts';
-import { urlBelow } from '../url.ts';
+import { readPages, type Search, urlBelow } from '../search.ts';
 import { connectionOf } from './connection.ts';
 
 /** Its value is the name or the number of the port at which a pod is joined. */

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { signerOf, stubAwsEnvironment, TEST_KEYS } from '../testing/aws.ts';
 import { serve } from '../testing/server.ts';
-import { signCallerIdentity } from './caller-identity.ts';
-import { findAwsIdentity } from './identity.ts';
+import { findAwsIdentity, signCallerIdentity } from './identity.ts';
 
 async function fileWith(content: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'lictor-aws-'));
