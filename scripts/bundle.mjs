@@ -48,17 +48,13 @@ const PROGRAMS = {
   listeners: { listeners: join(CLI, 'threads', 'listeners.ts') },
   proxies: { proxies: join(CLI, 'threads', 'proxies.ts') },
   kubernetes: {
-    'kubernetes-cleanup': join(CLI, 'commands', 'kubernetes', 'cleanup.ts'),
-    'kubernetes-controller': join(CLI, 'commands', 'kubernetes', 'controller.ts'),
-    'kubernetes-doctor': join(CLI, 'commands', 'kubernetes', 'doctor.ts'),
-    'kubernetes-explain': join(CLI, 'commands', 'kubernetes', 'explain.ts'),
-    'kubernetes-setup': join(CLI, 'commands', 'kubernetes', 'setup.ts'),
-    'kubernetes-ui': join(CLI, 'commands', 'kubernetes', 'ui.ts'),
+    'kubernetes-release': join(CLI, 'commands', 'kubernetes', 'release.ts'),
+    'kubernetes-remote': join(CLI, 'commands', 'kubernetes', 'remote.ts'),
   },
   aws: { 'aws-sdk': join(PACKAGES, 'cloud', 'src', 'aws', 'sdk.ts') },
 };
 /** Packages that are loaded when their first export is read, each with a package of ours that depends on it. */
-const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'client-agent', 'tar-stream': 'server' };
+const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'telemetry', 'tar-stream': 'server' };
 /** Exports of lazy packages that are copied into the bundle, so that a table of such constants does not load the package. */
 const COPIED_EXPORTS = { '@grpc/grpc-js': ['status'] };
 /** Built-in modules that are loaded when their first export is read. Each takes from 1 to 15 ms, and most commands use none of them. */

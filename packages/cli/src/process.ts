@@ -1,8 +1,7 @@
 import { basename } from 'node:path';
 import { commandTable } from './commands/table.ts';
-import { type Command, describeError } from './framework/command.ts';
+import { type Command, describeError, EXIT } from './framework/command.ts';
 import { dispatch } from './framework/dispatch.ts';
-import { EXIT } from './framework/exit-codes.ts';
 import { type Io, type Output, print } from './framework/io.ts';
 import { surviveShortages } from './framework/uncaught.ts';
 

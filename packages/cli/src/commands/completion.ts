@@ -1,10 +1,8 @@
 import { completionScript, SHELLS } from '../completion/scripts.ts';
 import { CommandFailure, defineCommand } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
 import { print } from '../framework/io.ts';
 
 export const command = defineCommand({
-  synopsis: 'Print a script for shell completion',
   usage: `
 Usage: {program} completion bash|zsh|fish
 
@@ -20,6 +18,5 @@ Usage: {program} completion bash|zsh|fish
     const shell = SHELLS.find((candidate) => candidate === name);
     if (shell === undefined || args.length !== 1) throw new CommandFailure(`Specify one shell: ${SHELLS.join(', ')}\n\n${help}`);
     print(io, completionScript(shell, io.program, io.executable ?? io.program));
-    return EXIT.ok;
   },
 });

@@ -1,6 +1,5 @@
 import { CommandFailure } from '../framework/command.ts';
-import { stringFlag } from '../framework/flag-types.ts';
-import type { FlagValues } from '../framework/flags.ts';
+import { type FlagValues, stringFlag } from '../framework/flags.ts';
 import { compileRegExp } from '../text/regexp.ts';
 
 /** The flags with which `event` and `exec` choose their nodes. */

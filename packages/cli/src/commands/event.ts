@@ -1,11 +1,9 @@
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { stringFlag } from '../framework/flag-types.ts';
+import { stringFlag } from '../framework/flags.ts';
 import { print } from '../framework/io.ts';
 import { eventFilterFlags, parseEventFilters } from './event-filters.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Send a user event to the agents',
   usage: `
 Usage: {program} event [options] -name=NAME [PAYLOAD]
 
@@ -28,6 +26,5 @@ Usage: {program} event [options] -name=NAME [PAYLOAD]
     const options = { ...filters, ...(payload === undefined ? {} : { payload }) };
     const id = await withErrorPrefix('Error firing event', () => event.fire(flags.name, options));
     print(io, `Event ID: ${id}`);
-    return EXIT.ok;
   },
 });

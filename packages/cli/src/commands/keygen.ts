@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { defineCommand } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
 import { print } from '../framework/io.ts';
 
 const KEY_BYTES = 32;
 
 export const command = defineCommand({
-  synopsis: 'Print a new gossip key',
   usage: `
 Usage: {program} keygen
 
@@ -16,6 +14,5 @@ Usage: {program} keygen
   flags: {},
   run: async ({ io }) => {
     print(io, randomBytes(KEY_BYTES).toString('base64'));
-    return EXIT.ok;
   },
 });

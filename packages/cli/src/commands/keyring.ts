@@ -2,8 +2,7 @@ import { Secret } from '@lictor/protocol/internal';
 import type { KeyringPool } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
 import { loadTextArgument } from '../framework/data-source.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { booleanFlag, integerFlag, stringFlag } from '../framework/flag-types.ts';
+import { booleanFlag, integerFlag, stringFlag } from '../framework/flags.ts';
 import { type Io, print } from '../framework/io.ts';
 
 const MAX_RELAYS = 5;
@@ -17,7 +16,6 @@ const PROGRESS_TEXTS = {
 const ACTIONS = ['list', 'list-primary', 'install', 'use', 'remove'] as const;
 
 export const command = defineApiCommand({
-  synopsis: 'List, add, change and remove gossip keys',
   usage: `
 Usage: {program} keyring [options]
 
@@ -61,7 +59,6 @@ Usage: {program} keyring [options]
       const pools = await operator.keyring({ ...options, localOnly: flags['local-only'] });
       for (const pool of pools) print(io, describePool(pool, action === 'list' ? pool.Keys : pool.PrimaryKeys));
     });
-    return EXIT.ok;
   },
 });
 

@@ -3,12 +3,10 @@ import { doneWithin } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { type LictorClient, Lock, LockError, Semaphore } from '@lictor/sdk';
 import { type ChildOptions, type RunningChild, startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { booleanFlag, durationFlag, integerFlag, stringFlag } from '../framework/flag-types.ts';
-import type { FlagValues } from '../framework/flags.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../framework/command.ts';
+import { booleanFlag, durationFlag, type FlagValues, integerFlag, stringFlag } from '../framework/flags.ts';
 import { serverFlags } from '../framework/http-flags.ts';
-import { type Io, print, printError } from '../framework/io.ts';
+import { type Io, print, printError, stopRequested } from '../framework/io.ts';
 
 /** The key of a lock and the coordinating key of a semaphore, so that both on one prefix exclude each other. */
 const LOCK_KEY = '.lock';
@@ -36,7 +34,6 @@ type LockFlagValues = FlagValues<typeof lockFlags>;
 type Locking = Lock | Semaphore;
 
 export const command = defineApiCommand({
-  synopsis: 'Run a program while holding a lock',
   usage: `
 Usage: {program} lock [options] PREFIX PROGRAM...
 
@@ -72,9 +69,8 @@ Usage: {program} lock [options] PREFIX PROGRAM...
     const stopped = AbortSignal.any([io.signal, hangup.signal]);
     const lost = await withErrorPrefix('Lock acquisition failed', () => locking.acquire(stopped));
     if (lost === undefined) throw new CommandFailure('Shutdown triggered or timeout during lock acquisition');
-    const childFailed = stopped.aborted
-      ? shutDownEarly(io)
-      : await runWhileHeld(program, { lost, stopped, stopHandlingHangups }, flags, io, logStep);
+    if (stopped.aborted) printError(io, 'Shutdown triggered during lock acquisition');
+    const childFailed = !stopped.aborted && (await runWhileHeld(program, { lost, stopped, stopHandlingHangups }, flags, io, logStep));
     await withErrorPrefix('Lock release failed', () => locking.release());
     await cleanUp(locking, logStep);
     return flags['child-exit-code'] && childFailed ? EXIT.other : EXIT.ok;
@@ -95,11 +91,6 @@ function setUp(client: LictorClient, prefix: string, program: readonly string[],
   const key = posix.join(prefix, LOCK_KEY);
   if (flags.verbose) print(io, `Setting up lock at path: ${key}`);
   return new Lock(client, { ...common, key });
-}
-
-function shutDownEarly(io: Io): boolean {
-  printError(io, 'Shutdown triggered during lock acquisition');
-  return false;
 }
 
 interface StopSignals {
@@ -134,8 +125,8 @@ async function runWhileHeld(
     return failure !== undefined;
   });
   const stop = AbortSignal.any([stopped, lost]);
-  const outcome = await Promise.race([reported, aborted(stop)]);
-  if (outcome !== 'stopped') {
+  const outcome = await Promise.race([reported, stopRequested({ signal: stop })]);
+  if (typeof outcome === 'boolean') {
     logStep('Child terminated, releasing lock');
     return outcome;
   }
@@ -164,11 +155,4 @@ async function cleanUp(locking: Locking, logStep: (text: string) => void): Promi
     if (error instanceof LockError && error.code === 'in-use') logStep('Cleanup aborted, lock in use');
     else throw new CommandFailure(`Lock cleanup failed: ${describeError(error)}`);
   }
-}
-
-function aborted(signal: AbortSignal): Promise<'stopped'> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve('stopped');
-    else signal.addEventListener('abort', () => resolve('stopped'), { once: true });
-  });
 }

@@ -1,9 +1,7 @@
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
 import { serverFlags } from '../framework/http-flags.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Delete a token that a login has created',
   usage: `
 Usage: {program} logout [options]
 
@@ -16,6 +14,5 @@ Usage: {program} logout [options]
   run: async ({ args, client }) => {
     if (args.length > 0) throw new CommandFailure('Should have no non-flag arguments.');
     await withErrorPrefix('Error destroying token', () => client().acl.logout());
-    return EXIT.ok;
   },
 });

@@ -1,14 +1,12 @@
 import type { Coordinate, NodeCoordinate } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { booleanFlag } from '../framework/flag-types.ts';
+import { booleanFlag } from '../framework/flags.ts';
 import { print } from '../framework/io.ts';
 
 type Pair = readonly [Coordinate | undefined, Coordinate | undefined];
 
 export const command = defineApiCommand({
-  synopsis: 'Estimate the round-trip time between two nodes',
   usage: `
 Usage: {program} rtt [options] NODE1 [NODE2]
 
@@ -27,7 +25,6 @@ Usage: {program} rtt [options] NODE1 [NODE2]
     if (to === undefined) throw new CommandFailure(`Could not find a coordinate for node ${JSON.stringify(second)}`);
     const rttMs = estimateSeconds(from, to) * 1000;
     print(io, `Estimated ${first} <-> ${second} rtt: ${rttMs.toFixed(3)} ms (using ${flags.wan ? 'WAN' : 'LAN'} coordinates)`);
-    return EXIT.ok;
   },
 });
 

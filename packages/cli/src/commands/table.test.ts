@@ -8,7 +8,7 @@ const REFERENCE = readFileSync(new URL('../../../../docs/reference/cli.md', impo
 const names = Object.keys(commandTable);
 
 describe('the command table', () => {
-  it.each(names)('loads %s, whose own synopsis is the same', async (name) => {
+  it.each(names)('loads %s, with its synopsis and its own usage', async (name) => {
     const entry = commandTable[name];
     const { command } = (await entry?.load()) ?? {};
     expect(command?.synopsis).toBe(entry?.synopsis);

@@ -2,14 +2,12 @@ import { agentEnvironment } from '@lictor/agent/internal';
 import { loadConfig, NOTHING_REQUESTED, type RuntimeConfig } from '@lictor/config/internal';
 import type { InputPlace } from '@lictor/protocol/internal';
 import { CommandFailure, defineCommand, describeError } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { booleanFlag, stringFlag } from '../framework/flag-types.ts';
+import { booleanFlag, stringFlag } from '../framework/flags.ts';
 import { print, printError } from '../framework/io.ts';
 import { readWatch } from './agent/watch-definition.ts';
 import { createWatchQuery } from './watch-plan.ts';
 
 export const command = defineCommand({
-  synopsis: 'Check configuration files',
   usage: `
 Usage: {program} validate [options] FILE_OR_DIRECTORY...
 
@@ -35,10 +33,9 @@ Usage: {program} validate [options] FILE_OR_DIRECTORY...
       onMachineProblem: (problem: string) => void problems.push(`On this machine: ${problem}`),
     };
     const { warnings } = loadConfig({ ...NOTHING_REQUESTED, configPaths: args, configFormat }, environment);
-    if (flags.quiet) return EXIT.ok;
+    if (flags.quiet) return;
     for (const warning of new Set([...problems, ...warnings])) printError(io, warning);
     print(io, 'Configuration is valid!');
-    return EXIT.ok;
   },
 });
 

@@ -1,7 +1,6 @@
 import { API_VERSION, LICTOR_VERSION } from '@lictor/protocol/internal';
 import { CommandFailure, defineCommand } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { stringFlag } from '../framework/flag-types.ts';
+import { formatFlag } from '../framework/flags.ts';
 import { print } from '../framework/io.ts';
 
 /** Serf's protocol versions; the default is 2, as in Consul 1.21. */
@@ -10,18 +9,16 @@ const RPC = { Default: 2, Min: 2, Max: 3 } as const;
 const BUILD_DATE = '1970-01-01T00:00:01Z';
 
 export const command = defineCommand({
-  synopsis: 'Print the version',
   usage: `
 Usage: {program} version [options]
 
   Prints the version of Consul's API that Lictor supports, in Consul's output
   format for scripts, and then Lictor's own version.
 `,
-  flags: { format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty') },
+  flags: { format: formatFlag },
   run: async ({ flags, io }) => {
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);
     print(io, flags.format === 'json' ? formatJson() : formatPretty());
-    return EXIT.ok;
   },
 });
 

@@ -1,7 +1,10 @@
 import { Buffer } from 'node:buffer';
+import { type Backoff, type BlockingQuery, type Clock, followQuery, longestBackoffMs } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol/internal';
-import { type Answer, eventIndex, type LictorClient, type QueryOptions, type UserEvent } from '@lictor/sdk';
+import { type Answer, eventIndex, type LictorClient, type QueryOptions, stringifyJson, type UserEvent } from '@lictor/sdk';
+import { indexCursorOf } from '@lictor/sdk/internal';
 import { CommandFailure } from '../framework/command.ts';
+import { sortMaps } from '../text/go-maps.ts';
 
 /** The flags of `watch`, or the keys of a watch in an agent's configuration. */
 export interface WatchParameters {
@@ -38,6 +41,22 @@ const TYPES: Readonly<Record<string, readonly Parameter[]>> = {
 /** The names that users write, where they are not the parameter's own in lower case. */
 const WRITTEN_NAMES: Readonly<Partial<Record<keyof WatchParameters, string>>> = { tags: 'tag', serviceId: 'service_id' };
 
+export interface WatchLoopOptions {
+  /** The value of -type. */
+  readonly type: string;
+  /** The options of every query. */
+  readonly query: QueryOptions;
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  /** Called after each failure; the watch continues after `retryMs`. */
+  readonly onError: (error: unknown, retryMs: number) => void;
+}
+
+/** Consul defines the pauses of a watch exactly and prints them, so they have no jitter. */
+const RETRY_BACKOFF: Backoff = { firstMs: 5_000, maxMs: 180_000, growth: 'square' };
+/** The shortest time between two queries that return the same index. A query that returned sooner did not block. */
+const IDLE_INTERVAL_MS = 1_000;
+
 /** Checks the parameters and creates the query. @throws CommandFailure with Consul's text */
 export function createWatchQuery(parameters: WatchParameters, client: () => LictorClient): WatchQuery {
   const { type } = parameters;
@@ -50,6 +69,38 @@ export function createWatchQuery(parameters: WatchParameters, client: () => Lict
   if (refused.length > 0)
     throw new CommandFailure(`Invalid parameters: [${refused.map((name) => WRITTEN_NAMES[name] ?? name.toLowerCase()).join(' ')}]`);
   return query;
+}
+
+/**
+ * Yields the first answer of a blocking query, and then each answer with another value, until the signal aborts. Unlike the SDK's `watch`, it
+ * compares the values, because a handler must not run when only the index has changed.
+ */
+export async function* watchChanges(ask: WatchQuery, options: WatchLoopOptions): AsyncGenerator<Answer<unknown>, void, void> {
+  const { type, query, signal, clock, onError } = options;
+  // A service of the agent is no replicated state, so it has a hash and no index.
+  const isByHash = type === 'agent_service';
+  let lastIndex = '';
+  let lastText: string | undefined;
+  const blockingQuery: BlockingQuery<Answer<unknown>> = {
+    ask: (cursor) =>
+      ask({ ...query, signal, ...(cursor !== undefined && (isByHash ? { hash: String(cursor) } : { index: cursor })) }, lastIndex),
+    cursorOf: ({ meta }) => (isByHash ? meta.contentHash : indexCursorOf(meta)),
+    onFailure(error, failures) {
+      const retryMs = longestBackoffMs(RETRY_BACKOFF, failures);
+      onError(error, retryMs);
+      return retryMs;
+    },
+    idleIntervalMs: IDLE_INTERVAL_MS,
+  };
+  for await (const { answer } of followQuery(blockingQuery, clock, signal)) {
+    lastIndex = answer.meta.indexText;
+    const value = sortMaps(answer.value, type === 'services');
+    const text = stringifyJson(value);
+    const hasNoNewEvent = type === 'event' && lastText !== undefined && text === '[]';
+    if (text === lastText || hasNoNewEvent) continue;
+    lastText = text;
+    yield { ...answer, value };
+  }
 }
 
 function queryFor(

@@ -1,19 +1,16 @@
 import { systemClock } from '@lictor/base/system';
 import { type Answer, parseBool, stringifyJson } from '@lictor/sdk';
 import { startChild } from '../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../framework/command.ts';
-import { EXIT } from '../framework/exit-codes.ts';
-import { booleanFlag, listFlag, stringFlag } from '../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../framework/command.ts';
+import { booleanFlag, listFlag, stringFlag } from '../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../framework/http-flags.ts';
 import { type Io, print, printError } from '../framework/io.ts';
-import { watchChanges } from './watch-loop.ts';
-import { createWatchQuery } from './watch-plan.ts';
+import { createWatchQuery, watchChanges } from './watch-plan.ts';
 
 /** The types that only an agent's configuration can watch, as in Consul. */
 const AGENT_TYPES = ['connect_roots', 'connect_leaf', 'agent_service'];
 
 export const command = defineApiCommand({
-  synopsis: 'Watch for changes',
   usage: `
 Usage: {program} watch [options] -type=TYPE [PROGRAM...]
 

@@ -18,10 +18,9 @@ export interface InstallTarget {
 
 /**
  * Adds the completion to the start file of every shell that has one.
- * @returns the changed files
  * @throws Error without a start file, or when the completion is installed already
  */
-export async function installCompletion(target: InstallTarget): Promise<readonly string[]> {
+export async function installCompletion(target: InstallTarget): Promise<void> {
   return forEachShell(target, async (shell, file) => {
     const script = completionScript(shell, target.program, target.executable);
     if (shell === 'fish') {
@@ -36,7 +35,7 @@ export async function installCompletion(target: InstallTarget): Promise<readonly
 }
 
 /** Removes exactly the lines that `installCompletion` adds. */
-export async function uninstallCompletion(target: InstallTarget): Promise<readonly string[]> {
+export async function uninstallCompletion(target: InstallTarget): Promise<void> {
   return forEachShell(target, async (shell, file) => {
     if (shell === 'fish') {
       await rm(file);
@@ -49,7 +48,7 @@ export async function uninstallCompletion(target: InstallTarget): Promise<readon
   });
 }
 
-async function forEachShell(target: InstallTarget, action: (shell: Shell, file: string) => Promise<void>): Promise<readonly string[]> {
+async function forEachShell(target: InstallTarget, action: (shell: Shell, file: string) => Promise<void>): Promise<void> {
   const files = findFiles(target);
   if (files.length === 0) throw new Error('did not find any shells to install');
   const failures: string[] = [];
@@ -57,7 +56,6 @@ async function forEachShell(target: InstallTarget, action: (shell: Shell, file: 
     await action(shell, file).catch((error: unknown) => failures.push(messageOf(error)));
   }
   if (failures.length > 0) throw new Error(failures.join('\n'));
-  return files.map(([, file]) => file);
 }
 
 function findFiles({ home, program }: InstallTarget): readonly (readonly [Shell, string])[] {

@@ -24,12 +24,7 @@ export interface RunningChild {
   kill(signal: NodeJS.Signals): void;
 }
 
-/** The error of a program that could not be started. */
-export class StartError extends Error {
-  override readonly name = 'StartError';
-}
-
-/** Starts a program that shares this process's output and receives its signals. @throws StartError */
+/** Starts a program that shares this process's output and receives its signals. @throws Error */
 export async function startChild(words: readonly string[], io: ChildIo, options: ChildOptions): Promise<RunningChild> {
   const [program = '', ...args] = options.shell ? [io.env.SHELL || '/bin/sh', '-c', words.join(' ')] : words;
   const stdin = options.input === undefined ? (options.passStdin ? 'inherit' : 'ignore') : 'pipe';
@@ -38,7 +33,7 @@ export async function startChild(words: readonly string[], io: ChildIo, options:
   forwardOutput(child, io);
   await new Promise<void>((resolve, reject) => {
     child.once('spawn', resolve);
-    child.once('error', (error) => reject(new StartError(describeStart(program, error))));
+    child.once('error', (error) => reject(new Error(describeStart(program, error))));
   });
   const stopForwarding = io.onSignal((signal) => void child.kill(signal));
   const ended = new Promise<string | undefined>((resolve) => {
@@ -66,7 +61,8 @@ function describeStart(program: string, error: Error & { readonly code?: string 
   return error.message;
 }
 
-const SIGNAL_TEXTS: Readonly<Record<string, string>> = {
+/** Go's names of the signals, which stand in Consul's errors and log lines. */
+export const SIGNAL_TEXTS: Readonly<Record<string, string>> = {
   SIGHUP: 'hangup',
   SIGINT: 'interrupt',
   SIGQUIT: 'quit',

@@ -1,11 +1,22 @@
 import { InputError } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { goFileError } from './data-source.ts';
-import { EXIT } from './exit-codes.ts';
 import { type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
 import { formatHelp } from './help.ts';
 import { clientFlags, type ClientFlagValues, createHttpClient } from './http-flags.ts';
 import { type Io, printError } from './io.ts';
+
+/** The exit codes of the process. */
+export const EXIT = {
+  ok: 0,
+  /** Any failure, and a denied connection for `intention check`. */
+  failure: 1,
+  /** `members` and `intention list` without results, errors of `intention check`, and a failed child of `lock -child-exit-code`. */
+  other: 2,
+  /** `doctor` has found nothing, but could not complete a check. */
+  incomplete: 3,
+  unknownCommand: 127,
+} as const;
 
 /** A subcommand. `run` depends only on its arguments and its Io. */
 export interface Command {
@@ -29,6 +40,9 @@ export interface Command {
   run(args: readonly string[], io: Io): Promise<number>;
 }
 
+/** A command as its file defines it. The table of commands adds the synopsis. */
+export type Subcommand = Omit<Command, 'synopsis'>;
+
 export interface Invocation<F extends Flags> {
   readonly flags: FlagValues<F>;
   readonly given: ReadonlySet<string>;
@@ -39,7 +53,6 @@ export interface Invocation<F extends Flags> {
 }
 
 export interface CommandDefinition<F extends Flags> {
-  readonly synopsis: string;
   /** The help text, in which `{program}` is replaced by the program's name. The first line shows the usage. */
   readonly usage: string;
   readonly flags: F;
@@ -48,15 +61,15 @@ export interface CommandDefinition<F extends Flags> {
   readonly outlives?: Command['outlives'];
   /** The exit code for an invalid flag; 1 by default. */
   readonly usageExitCode?: number;
-  readonly run: (invocation: Invocation<F>) => Promise<number>;
+  /** Resolves with the exit code, or with nothing after a success. */
+  readonly run: (invocation: Invocation<F>) => Promise<number | void>;
 }
 
 /** Defines a command that parses its flags before it runs. */
-export function defineCommand<const F extends Flags>(definition: CommandDefinition<F>): Command {
-  const { synopsis, usage, flags, handlesSignals = false, handlesHangup = false, outlives, usageExitCode = EXIT.failure } = definition;
+export function defineCommand<const F extends Flags>(definition: CommandDefinition<F>): Subcommand {
+  const { usage, flags, handlesSignals = false, handlesHangup = false, outlives, usageExitCode = EXIT.failure } = definition;
   const help = (program: string): string => formatHelp(usage, flags, program);
   return {
-    synopsis,
     handlesSignals,
     handlesHangup,
     ...(outlives !== undefined && { outlives }),
@@ -69,7 +82,8 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
         return usageExitCode;
       }
       try {
-        return await definition.run({ flags: parsed.values, given: parsed.given, args: parsed.args, io, help: help(io.program) });
+        const { values, given, args } = parsed;
+        return (await definition.run({ flags: values, given, args, io, help: help(io.program) })) ?? EXIT.ok;
       } catch (error) {
         if (error instanceof InputError) {
           printError(io, error.detail);
@@ -107,8 +121,8 @@ export interface ApiInvocation<F extends Flags> extends Invocation<F> {
 
 /** Defines a command that calls an agent. It has the client flags, and its connections are closed at the end. */
 export function defineApiCommand<const F extends Flags>(
-  definition: Omit<CommandDefinition<F>, 'run'> & { run(invocation: ApiInvocation<F & typeof clientFlags>): Promise<number> },
-): Command {
+  definition: Omit<CommandDefinition<F>, 'run'> & { run(invocation: ApiInvocation<F & typeof clientFlags>): Promise<number | void> },
+): Subcommand {
   const flags = { ...definition.flags, ...clientFlags };
   return defineCommand({
     ...definition,
@@ -137,6 +151,11 @@ export class CommandFailure extends Error {
     super(message, options);
     this.exitCode = exitCode;
   }
+}
+
+/** @throws CommandFailure with Consul's text when there are more than `most` arguments */
+export function limitArguments(args: readonly string[], most: number): void {
+  if (args.length > most) throw new CommandFailure(`Too many arguments (expected ${most}, got ${args.length})`);
 }
 
 /** The error of a client that cannot be set up. It gets no further prefix. */

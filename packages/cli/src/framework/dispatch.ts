@@ -1,8 +1,7 @@
 import { closestTo, NO_RESOURCE_API } from '@lictor/protocol/internal';
-import type { Command } from './command.ts';
-import { EXIT } from './exit-codes.ts';
+import { type Command, EXIT } from './command.ts';
 import { type Io, print, printError } from './io.ts';
-import { type CommandTable, childrenOf, findCommand } from './table.ts';
+import { childrenOf, type CommandTable, findCommand } from './table.ts';
 
 const HELP_FLAGS = new Set(['-h', '-help', '--help']);
 const VERSION_FLAGS = new Set(['-v', '-version', '--version']);

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, stringFlag, uint64Flag } from './flag-types.ts';
-import { parseFlags } from './flags.ts';
+import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, parseFlags, stringFlag, uint64Flag } from './flags.ts';
 
 const FLAGS = {
   dev: booleanFlag(''),

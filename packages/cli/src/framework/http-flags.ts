@@ -1,7 +1,6 @@
 import { type Consistency, Secret } from '@lictor/protocol/internal';
 import { type ClientConfig, configFromEnvironment, createClient, type LictorClient, readTokenFile } from '@lictor/sdk';
-import { booleanFlag, stringFlag } from './flag-types.ts';
-import type { FlagValues } from './flags.ts';
+import { booleanFlag, type FlagValues, stringFlag } from './flags.ts';
 import { type Io, printError } from './io.ts';
 
 /** The flags for the connection to the agent. Every command that calls an agent has them. */

@@ -70,3 +70,7 @@ export async function waitForReader({ stdout, signal }: Io): Promise<void> {
 export function printError(io: Io, line: string): void {
   io.stderr.write(`${line}\n`);
 }
+
+export function stopRequested({ signal }: Pick<Io, 'signal'>): Promise<void> {
+  return new Promise((resolve) => (signal.aborted ? resolve() : signal.addEventListener('abort', () => resolve(), { once: true })));
+}

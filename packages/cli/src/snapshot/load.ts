@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { systemClock } from '@lictor/base/system';
 import { verifyArchive } from '@lictor/server/internal';
-import { withErrorPrefix } from '../framework/command.ts';
+import { CommandFailure, limitArguments, withErrorPrefix } from '../framework/command.ts';
 import { goFileError } from '../framework/data-source.ts';
 
 /** Returns a new stream of a file's content at each call. */
@@ -42,4 +42,12 @@ export function openArchiveFile(path: string, shownPath: string): Promise<Archiv
 /** Checks a file as a server does before it restores one, so that all commands report the same errors. */
 export function checkArchive(archive: ArchiveFile): ReturnType<typeof verifyArchive> {
   return withErrorPrefix('Error reading snapshot', () => verifyArchive(archive(), systemClock));
+}
+
+/** The required argument FILE. */
+export function fileArgument(args: readonly string[]): string {
+  const [file] = args;
+  if (file === undefined) throw new CommandFailure('Missing FILE argument');
+  limitArguments(args, 1);
+  return file;
 }

@@ -21,38 +21,20 @@ export function columnize(rows: readonly (readonly string[])[]): string {
  */
 export function tabulate(text: string, paddingWidth: number, minimumWidth = 0): string {
   const lines = text.split('\n').map((line) => line.split('\t'));
-  const widths: number[][] = lines.map(() => []);
-  for (let row = 0; row < lines.length; row++) {
-    const cells = lines[row] ?? [];
-    for (let column = 0; column < cells.length - 1; column++) {
-      if (widths[row]?.[column] !== undefined) continue;
-      measureColumn(lines, widths, row, column, paddingWidth, minimumWidth);
+  for (let column = 0; lines.some((cells) => column < cells.length - 1); column++) {
+    let adjacent: string[][] = [];
+    // The added line ends the last column.
+    for (const line of [...lines, []]) {
+      if (column < line.length - 1) {
+        adjacent.push(line);
+        continue;
+      }
+      const total = adjacent.reduce((widest, cells) => Math.max(widest, width(cells[column] ?? '') + paddingWidth), minimumWidth);
+      for (const cells of adjacent) cells[column] += ' '.repeat(total - width(cells[column] ?? ''));
+      adjacent = [];
     }
   }
-  return lines
-    .map((cells, row) =>
-      cells.map((cell, column) => cell + ' '.repeat(Math.max(0, (widths[row]?.[column] ?? width(cell)) - width(cell)))).join(''),
-    )
-    .join('\n');
-}
-
-function measureColumn(
-  lines: readonly string[][],
-  widths: number[][],
-  first: number,
-  column: number,
-  padding: number,
-  minimum: number,
-): void {
-  let last = first;
-  while (last < lines.length && (lines[last]?.length ?? 0) - 1 > column) last++;
-  let widest = 0;
-  for (let row = first; row < last; row++) widest = Math.max(widest, width(lines[row]?.[column] ?? ''));
-  const total = Math.max(minimum, widest + padding);
-  for (let row = first; row < last; row++) {
-    const line = widths[row];
-    if (line !== undefined) line[column] = total;
-  }
+  return lines.map((cells) => cells.join('')).join('\n');
 }
 
 /** The number of characters, which Go counts as runes. */

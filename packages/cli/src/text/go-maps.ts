@@ -20,3 +20,9 @@ export function sortMaps(value: unknown, isMap = false): unknown {
   const keys = isMap ? Object.keys(value).sort() : Object.keys(value);
   return Object.fromEntries(keys.map((key) => [key, sortMaps(value[key], MAP_FIELDS.has(key))]));
 }
+
+/** Formats a map as `key=value` pairs in the order of their keys. */
+export function formatPairs(map: Readonly<Record<string, string>> | null, separator: string): string {
+  const keys = Object.keys(map ?? {}).sort();
+  return keys.map((key) => `${key}=${map?.[key]}`).join(separator);
+}

@@ -42,7 +42,7 @@ describe('base 64', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const decoded = decodeBase64(Buffer.from(bytes).toString('base64'));
-        expect([decoded.ok, [...decoded.bytes]]).toEqual([true, [...bytes]]);
+        expect(decoded).toEqual({ ok: true, bytes: Buffer.from(bytes) });
       }),
     );
   });
@@ -60,7 +60,7 @@ describe('base 64', () => {
   });
 
   it('skips line breaks', () => {
-    expect(Buffer.from(decodeBase64('aG\r\nk=\n').bytes).toString()).toBe('hi');
+    expect(decodeBase64('aG\r\nk=\n')).toEqual({ ok: true, bytes: Buffer.from('hi') });
   });
 });
 

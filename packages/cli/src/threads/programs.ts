@@ -4,7 +4,7 @@ import type { ThreadData } from '@lictor/base/system';
 /** What worker threads can run. scripts/bundle.mjs has an entry for each of these files. */
 const PROGRAMS = {
   listeners: () => import('./listeners.ts'),
-  proxies: async () => ({ run: (await import('./proxies.ts')).runProxies }),
+  proxies: () => import('./proxies.ts'),
 } satisfies Record<string, () => Promise<{ run(port: MessagePort): void }>>;
 
 export type ThreadProgram = keyof typeof PROGRAMS;

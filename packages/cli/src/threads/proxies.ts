@@ -4,7 +4,7 @@ import { serveReplicas } from '@lictor/proxy/internal';
 import { containProxyFaults } from './contain-faults.ts';
 
 /** The program of the built-in proxy's worker threads. */
-export function runProxies(port: MessagePort): void {
+export function run(port: MessagePort): void {
   containProxyFaults({ inheritsProcess: true });
   serveReplicas(port, { clock: systemClock, random: systemRandom });
 }

@@ -5,7 +5,6 @@ import { formatFlags, show } from './shared/output.ts';
 import { renderToken } from './token/render.ts';
 
 export const command = defineAclCommand({
-  synopsis: 'Create the first management token',
   usage: `
 Usage: {program} acl bootstrap [options] [FILE]
 

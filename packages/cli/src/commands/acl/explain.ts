@@ -6,7 +6,6 @@ import { resolveTokenArgument } from './shared/ids.ts';
 import { type Field, fieldLines, formatFlags, section, show } from './shared/output.ts';
 
 export const command = defineAclCommand({
-  synopsis: 'Show the rule that decides an access',
   usage: `
 Usage: {program} acl explain [options] TOKEN RESOURCE [NAME]
 
@@ -38,7 +37,7 @@ Usage: {program} acl explain [options] TOKEN RESOURCE [NAME]
 
 function render({ AccessorID, Resource, Segment, Decisions, Reason, Rules }: AclExplanation): string[] {
   const rules = Rules.map(({ Rule, Origin, Decides }) => `${Decides ? '*' : ' '} ${Rule} from ${Origin}`);
-  const verdicts = Decisions.map(
+  const decisions = Decisions.map(
     ({ Access, Allow, Grant }): Field => [Access, Allow ? 'allowed' : `denied${Grant && `; to allow it, add ${Grant}`}`],
   );
   return [
@@ -47,7 +46,7 @@ function render({ AccessorID, Resource, Segment, Decisions, Reason, Rules }: Acl
       ['Resource', hasNames(Resource) ? `${Resource} ${JSON.stringify(Segment)}` : Resource],
       ['Reason', Reason],
     ]),
-    ...section('Access', fieldLines(verdicts, 'write: '.length)),
+    ...section('Access', fieldLines(decisions, 'write: '.length)),
     ...section('Matching rules (* decides)', rules),
   ];
 }

@@ -15,7 +15,6 @@ const KINDS = new Map<string, AgentTokenKind>([
 ]);
 
 export const command = defineAclCommand({
-  synopsis: 'Give the agent a token for its own requests',
   usage: `
 Usage: {program} acl set-agent-token [options] TYPE TOKEN
 

@@ -2,13 +2,12 @@ import { translateLegacyRules } from '@lictor/mesh/internal';
 import { Secret } from '@lictor/protocol/internal';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';
-import { booleanFlag } from '../../framework/flag-types.ts';
+import { booleanFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
 import { type AclCall, defineAclCommand } from './shared/command.ts';
 import { resolveId } from './shared/ids.ts';
 
 export const command = defineAclCommand({
-  synopsis: 'Convert rules from the syntax before Consul 1.4',
   usage: `
 Usage: {program} acl translate-rules [options] RULES
 

@@ -1,6 +1,7 @@
 import { type Logger, messageOf } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent/internal';
-import { EXIT } from '../../framework/exit-codes.ts';
+import { SIGNAL_TEXTS } from '../../framework/child-process.ts';
+import { EXIT } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 
 /** How long an agent may take to leave its cluster. */
@@ -34,13 +35,13 @@ export function awaitStop({ io, agent, logger, left, joined, failed }: StopDeps)
     };
     const onSignal = (signal: NodeJS.Signals): void => {
       if (signal !== 'SIGHUP' && signal !== 'SIGINT' && signal !== 'SIGTERM') return;
-      logger.info('Caught', { signal: SIGNAL_TEXT[signal] });
+      logger.info('Caught', { signal: SIGNAL_TEXTS[signal] });
       if (signal === 'SIGHUP') {
         agent.lifecycle.reload().catch((error: unknown) => logger.error('Reload config failed', { error: messageOf(error) }));
         return;
       }
       if (isLeaving) {
-        logger.info('Caught second signal, Exiting', { signal: SIGNAL_TEXT[signal] });
+        logger.info('Caught second signal, Exiting', { signal: SIGNAL_TEXTS[signal] });
         finish(EXIT.failure);
         return;
       }
@@ -82,6 +83,3 @@ export function awaitStop({ io, agent, logger, left, joined, failed }: StopDeps)
     });
   });
 }
-
-/** Go's names of the signals, which stand in Consul's log lines. */
-const SIGNAL_TEXT: Readonly<Record<string, string>> = { SIGHUP: 'hangup', SIGINT: 'interrupt', SIGTERM: 'terminated' };

@@ -1,7 +1,6 @@
 import { ALL_OPTIONS, type LoadRequest, type Option } from '@lictor/config/internal';
 import { adviseDuration, parseDuration } from '@lictor/protocol/internal';
-import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
-import { type Flag, FlagError, type Flags } from '../../framework/flags.ts';
+import { booleanFlag, type Flag, FlagError, type Flags, listFlag, stringFlag } from '../../framework/flags.ts';
 
 type Texts = readonly string[];
 
@@ -35,12 +34,7 @@ export function createAgentFlags(): AgentFlags {
     'config-file': pathFlag('Read configuration from this .hcl or .json file. May be given more than once.'),
     'config-dir': pathFlag('Read all .hcl and .json files in this directory, in lexical order. May be given more than once.'),
     'config-format': stringFlag("Read every file as 'hcl' or 'json', regardless of its extension.", '', 'format'),
-    hcl: {
-      usage: 'Apply this configuration text. It takes precedence over files and flags. May be given more than once.',
-      placeholder: 'text',
-      initial: [],
-      parse: append,
-    },
+    hcl: listFlag('Apply this configuration text. It takes precedence over files and flags. May be given more than once.', 'text'),
   };
   return {
     flags,
@@ -75,11 +69,7 @@ function optionFlag(option: Option): Flag<Texts> {
         (option.type !== 'bool' || /^(1|0|t|f|T|F|true|false|TRUE|FALSE|True|False)$/.test(text));
       if (!isValid) throw new FlagError('parse error');
       if (option.type === 'duration' && parseDuration(text) === undefined) throw new FlagError(adviseDuration(text));
-      return append(text, previous);
+      return [...previous, text];
     },
   };
-}
-
-function append(text: string, previous: Texts): Texts {
-  return [...previous, text];
 }

@@ -1,11 +1,11 @@
 import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent/internal';
 import { doneWithin } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
-import { createLogHub, LogHub } from '@lictor/client-agent/internal';
+import { createLogHub } from '@lictor/client-agent/internal';
 import type { LoadRequest, RuntimeConfig } from '@lictor/config/internal';
 import { InputError, LictorError } from '@lictor/protocol/internal';
-import { type Command, printUsageError } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
+import { LogHub } from '@lictor/telemetry';
+import { EXIT, printUsageError, type Subcommand } from '../../framework/command.ts';
 import { parseFlags } from '../../framework/flags.ts';
 import { formatHelp } from '../../framework/help.ts';
 import { type Io, printError } from '../../framework/io.ts';
@@ -31,8 +31,7 @@ Usage: {program} agent [options]
   set each option in a file: docs/reference/config.md lists them all.
 `;
 
-export const command: Command = {
-  synopsis: 'Run an agent',
+export const command: Subcommand = {
   handlesSignals: true,
   handlesHangup: true,
   outlives: 'any reader',

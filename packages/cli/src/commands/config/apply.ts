@@ -1,11 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type ConfigEntryChange, InputError, foldName } from '@lictor/protocol/internal';
+import { type ConfigEntryChange, foldName, InputError } from '@lictor/protocol/internal';
 import type { ConfigEntryInput } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, listFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, listFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { parseEntryText, permissiveWarning } from './parse-entry.ts';
@@ -13,7 +12,6 @@ import { parseEntryText, permissiveWarning } from './parse-entry.ts';
 const UNSHOWN_FIELDS = new Set(['Kind', 'Name', 'Status', 'Hash', 'CreateIndex', 'ModifyIndex']);
 
 export const command = defineApiCommand({
-  synopsis: 'Store several config entries in one step',
   usage: `
 Usage: {program} config apply [options] -f PATH
 
@@ -43,7 +41,6 @@ Usage: {program} config apply [options] -f PATH
       io,
       `${flags.plan ? `Plan: ${created} to create, ${updated} to update` : `Applied: ${created} created, ${updated} updated`}, ${same} unchanged.`,
     );
-    return EXIT.ok;
   },
 });
 

@@ -1,8 +1,7 @@
 import { type ConfigEntry, isSameName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { integerFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
+import { integerFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 
@@ -22,7 +21,6 @@ interface Exposure {
 }
 
 export const command = defineApiCommand({
-  synopsis: 'Expose a service through an ingress gateway',
   usage: `
 Usage: {program} connect expose [options]
 
@@ -49,7 +47,6 @@ Usage: {program} connect expose [options]
     const exposure = { ...names, port, protocol: protocol.toLowerCase(), hosts };
     await addToGateway(client(), exposure, io);
     await allowCalls(client(), exposure, io);
-    return EXIT.ok;
   },
 });
 

@@ -4,8 +4,7 @@ import { expandTemplate, listSystemInterfaces } from '@lictor/config/internal';
 import type { ServiceAddress } from '@lictor/protocol/internal';
 import type { LictorClient, ServiceRegistration } from '@lictor/sdk';
 import { CommandFailure, describeError, withErrorPrefix } from '../../framework/command.ts';
-import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
-import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';
+import { booleanFlag, type Flag, FlagError, type FlagValues, stringFlag } from '../../framework/flags.ts';
 
 const DEFAULT_PORT = 8443;
 const GATEWAY_KINDS = ['api-gateway', 'terminating-gateway', 'mesh-gateway', 'ingress-gateway'] as const;

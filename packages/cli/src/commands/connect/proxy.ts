@@ -1,17 +1,16 @@
-import { CommandFailure, defineApiCommand } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, EXIT } from '../../framework/command.ts';
+import { booleanFlag } from '../../framework/flags.ts';
+import { stopRequested } from '../../framework/io.ts';
 import { runNodeProxy } from '../proxy/all.ts';
 import { waitForAgent } from '../proxy/config-source.ts';
 import { handoverFlags, nodeProxyFlags, proxyFlags } from '../proxy/flags.ts';
-import { runSidecar, stopRequested } from '../proxy/sidecar.ts';
+import { runSidecar } from '../proxy/sidecar.ts';
 import { gatewayFlags, gatewayKindOf, registerOrFindGateway } from './gateway-registration.ts';
 
 /** The flags that choose or describe one proxy. */
 const SINGLE_PROXY_FLAGS = ['sidecar-for', 'proxy-id', 'service', 'upstream', 'listen', 'service-addr', 'register', 'register-id'];
 
 export const command = defineApiCommand({
-  synopsis: 'Run a sidecar proxy',
   usage: `
 Usage: {program} connect proxy [options]
 

@@ -1,6 +1,5 @@
 import { DEFAULT_DATAPLANE_SETTINGS as DEFAULTS } from '@lictor/dataplane/internal';
-import { booleanFlag, durationFlag, integerFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
-import type { FlagValues } from '../../framework/flags.ts';
+import { booleanFlag, durationFlag, type FlagValues, integerFlag, mapFlag, stringFlag } from '../../framework/flags.ts';
 
 const ONLY_DEFAULT = 'Only "default" is accepted.';
 

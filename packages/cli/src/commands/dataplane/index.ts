@@ -1,12 +1,10 @@
 import { systemClock as clock, systemRandom as random } from '@lictor/base/system';
 import { type EnvoyLauncher, runDataplane } from '@lictor/dataplane/internal';
 import { LICTOR_VERSION } from '@lictor/protocol/internal';
-import { defineCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
+import { defineCommand, EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';
 import { threadsFor } from '../../threads/threads.ts';
-import { findEnvoyBinary } from '../connect/envoy/binary.ts';
-import { startEnvoy } from '../connect/envoy/launch.ts';
+import { findEnvoyBinary, startEnvoy } from '../connect/envoy/launch.ts';
 import { dataplaneFlags } from './flags.ts';
 import { readSettings, toDataplaneSettings } from './settings.ts';
 
@@ -14,7 +12,6 @@ import { readSettings, toDataplaneSettings } from './settings.ts';
 const BYTES_PER_THREAD = 128 * 1024 * 1024;
 
 export const command = defineCommand({
-  synopsis: 'Run a proxy without a client agent',
   usage: `
 Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
 

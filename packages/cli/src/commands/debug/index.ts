@@ -1,10 +1,9 @@
 import { resolve } from 'node:path';
 import { formatDuration, Secret } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
-import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { withDeadline } from '../../framework/deadline.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { clientConfig } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
@@ -18,7 +17,6 @@ const MIN_DURATION_MS = 10_000;
 const MIN_INTERVAL_MS = 5_000;
 
 export const command = defineApiCommand({
-  synopsis: 'Record the state, log and profiles of an agent in an archive',
   usage: `
 Usage: {program} debug [options]
 

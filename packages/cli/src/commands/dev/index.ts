@@ -1,9 +1,8 @@
-import { CommandFailure, defineCommand } from '../../framework/command.ts';
-import { booleanFlag, durationFlag, portFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineCommand, limitArguments } from '../../framework/command.ts';
+import { booleanFlag, durationFlag, portFlag } from '../../framework/flags.ts';
 import { nodeVersionProblem } from '../agent/node-runtime.ts';
 
 export const command = defineCommand({
-  synopsis: 'Run a project in a mesh on this machine',
   usage: `
 Usage: {program} dev [options]
 
@@ -24,11 +23,11 @@ Usage: {program} dev [options]
     verbose: booleanFlag('Also print the log of the agent and the sidecars.'),
   },
   run: async ({ flags, args, io }) => {
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     const problem = nodeVersionProblem(process.version);
     if (problem !== undefined) throw new CommandFailure(problem);
-    const { runDev } = await import('./run.ts');
+    const { hostProject } = await import('./host.ts');
     const ports = { http: flags['http-port'], dns: flags['dns-port'] };
-    return runDev({ isDemo: flags.demo, ports, graceMs: flags.grace, isVerbose: flags.verbose }, io);
+    await hostProject({ isDemo: flags.demo, ports, graceMs: flags.grace, isVerbose: flags.verbose }, io);
   },
 });

@@ -1,14 +1,22 @@
-import { KUBERNETES_PROBLEMS } from '@lictor/mesh/internal';
-import type { DoctorCheck, DoctorFinding, DoctorReport } from '@lictor/protocol/internal';
+import { Buffer } from 'node:buffer';
+import { systemClock } from '@lictor/base/system';
+import {
+  diagnose,
+  Examination,
+  factOf,
+  KUBERNETES_PROBLEMS,
+  KUBERNETES_RECORDS,
+  memberFactOf,
+  readAuthorities,
+  withKubernetesRemedies,
+} from '@lictor/mesh/internal';
+import { parseCertificate } from '@lictor/pki/internal';
+import { decode, type DoctorCheck, type DoctorFinding, type DoctorReport, schema } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { listFlag, stringFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
+import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { escapeUnprintable } from '../../text/printable.ts';
-import { diagnoseEarlierAgent } from './earlier-agent.ts';
-import { withKubernetesChecks } from './kubernetes.ts';
-import { renderReport } from './render.ts';
+import { escapeUnprintable, printable } from '../../text/printable.ts';
 
 /** The severities that fail the command, by the value of -fail-on. */
 const FAILING: ReadonlyMap<string, readonly DoctorFinding['Severity'][]> = new Map([
@@ -17,8 +25,17 @@ const FAILING: ReadonlyMap<string, readonly DoctorFinding['Severity'][]> = new M
   ['info', ['critical', 'warning', 'info']],
 ]);
 
+const UNAVAILABLE = { missing: 'this agent runs an earlier version: ask a newer one with -http-addr' };
+
+const { integer, list, object, oneOf, string } = schema;
+const finding = object({ Severity: oneOf('warning', 'critical', 'info'), Subject: string(), Problem: string(), Remedy: string() });
+const recordedCheck = object({ Findings: list(finding), Omitted: integer() }, { ignoresUnknownKeys: true });
+/** The doctor is needed most when there is no leader. */
+const STALE = { consistency: 'stale' } as const;
+
+const INDENT = '    ';
+
 export const command = defineApiCommand({
-  synopsis: 'Check the cluster, and say how to repair it',
   usage: `
 Usage: {program} doctor [options]
 
@@ -32,7 +49,7 @@ Usage: {program} doctor [options]
   cannot be asked.
 `,
   flags: {
-    format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+    format: formatFlag,
     'fail-on': stringFlag(
       'The lowest severity that gives exit code 2: info, warning or critical. Default: warning.',
       'warning',
@@ -42,7 +59,7 @@ Usage: {program} doctor [options]
   },
   run: async ({ flags, args, io, client }) => {
     const failing = FAILING.get(flags['fail-on']);
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);
     if (failing === undefined) throw new CommandFailure(`Unknown severity: ${flags['fail-on']}. Use info, warning or critical.`);
     const report = without(flags.skip, await withErrorPrefix('Error checking the cluster', () => fetchReport(client())));
@@ -55,7 +72,7 @@ async function fetchReport(client: LictorClient): Promise<DoctorReport> {
   try {
     return await withKubernetesChecks(await client.agent.doctor(), client);
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return diagnoseEarlierAgent(client);
+    if (error instanceof ApiError && error.status === 404) return diagnoseOlderAgent(client);
     throw error;
   }
 }
@@ -70,4 +87,76 @@ function without(skipped: readonly string[], report: DoctorReport): DoctorReport
 function exitCodeOf(checks: readonly DoctorCheck[], failing: readonly DoctorFinding['Severity'][]): number {
   if (checks.some(({ Findings }) => Findings.some(({ Severity }) => failing.includes(Severity)))) return EXIT.other;
   return checks.some(({ Unchecked }) => Unchecked.length > 0) ? EXIT.incomplete : EXIT.ok;
+}
+
+/** Runs the checks in this process, on the facts that an agent without the endpoint can give: the quorum, failed members and the mesh's CA. */
+async function diagnoseOlderAgent(client: LictorClient): Promise<DoctorReport> {
+  const readRoots = async () => (await client.connect.caRoots(STALE)).value;
+  const [self, leader, servers, members, authorities] = await Promise.all([
+    client.agent.self().catch(() => undefined),
+    factOf(client.status.leader()),
+    factOf(client.operator.autopilotState(STALE).then(({ Servers }) => Object.values(Servers))),
+    factOf(client.agent.members().then((all) => all.map(memberFactOf))),
+    factOf(readAuthorities(readRoots(), parseCertificate)),
+  ]);
+  return diagnose({
+    datacenter: self?.Config.Datacenter ?? '',
+    node: self?.Config.NodeName ?? 'the agent',
+    nowMs: systemClock.now(),
+    leader,
+    servers,
+    // An agent is always a member itself, so an empty list is one that ACLs have filtered.
+    members: 'value' in members && members.value.length === 0 ? { missing: 'the token lacks node:read' } : members,
+    authorities,
+    survey: UNAVAILABLE,
+    stoppedProxies: UNAVAILABLE,
+    deniedUpstreams: UNAVAILABLE,
+    unusedEntries: UNAVAILABLE,
+    schedule: UNAVAILABLE,
+  });
+}
+
+/** Adds what the controllers of Kubernetes have recorded. The report stays as it is when there is none, or the token may not read their keys. */
+async function withKubernetesChecks(report: DoctorReport, { kv }: LictorClient): Promise<DoctorReport> {
+  const { value: clusters } = await kv.keys(KUBERNETES_RECORDS, '/', STALE).catch(() => ({ value: [] }));
+  if (clusters.length === 0) return report;
+  const added = Object.entries(KUBERNETES_PROBLEMS.checks).map(async ([id, summary]) => {
+    const examination = new Examination();
+    try {
+      const answers = await Promise.all(clusters.map((cluster) => kv.list(`${cluster}${KUBERNETES_PROBLEMS.folder}/${id}`, STALE)));
+      for (const { Value } of answers.flatMap(({ value }) => value)) {
+        const { Findings: items, Omitted } = decode(recordedCheck, JSON.parse(Buffer.from(Value).toString()));
+        for (const { Severity, Subject, Problem, Remedy } of examination.readExcerpt({ value: { items, total: items.length + Omitted } }))
+          examination.add(Severity, Subject, Problem, Remedy);
+      }
+    } catch (error) {
+      examination.leaveUnchecked(describeError(error));
+    }
+    return examination.conclude(id, summary);
+  });
+  return { ...report, Checks: [...report.Checks.map(withKubernetesRemedies), ...(await Promise.all(added))] };
+}
+
+/** One line for each check, with its findings below it. Names and errors come from all over the cluster, so they cannot control the terminal. */
+function renderReport({ Datacenter, Node, Checks }: DoctorReport): string {
+  const width = Math.max(...Checks.map(({ ID }) => ID.length));
+  const title = Datacenter === '' ? [] : [`Datacenter ${Datacenter}, as ${Node} sees it`, ''];
+  return [...title, ...Checks.flatMap((check) => renderCheck(check, width)), '', totalsOf(Checks)].map(printable).join('\n');
+}
+
+function renderCheck({ ID, Status, Summary, Findings, Omitted, Unchecked }: DoctorCheck, width: number): string[] {
+  const outcome = Findings[0]?.Severity.toUpperCase() ?? (Status === 'passed' ? `ok: ${Summary}` : 'INCOMPLETE');
+  const details = [
+    ...Findings.flatMap(({ Severity, Subject, Problem, Remedy }) => [`[${Severity}] ${Subject}: ${Problem}`, `${INDENT}Remedy: ${Remedy}`]),
+    ...(Omitted === 0 ? [] : [`and ${Omitted} more`]),
+    ...Unchecked.map((reason) => `Not checked: ${reason}`),
+  ];
+  return [`${ID.padEnd(width)}  ${outcome}`, ...details.map((line) => INDENT + line)];
+}
+
+function totalsOf(checks: readonly DoctorCheck[]): string {
+  const findings = checks.reduce((sum, { Findings, Omitted }) => sum + Findings.length + Omitted, 0);
+  const incomplete = checks.filter(({ Unchecked }) => Unchecked.length > 0).length;
+  const found = findings === 0 ? 'No findings.' : `${findings} ${findings === 1 ? 'finding' : 'findings'}.`;
+  return incomplete === 0 ? found : `${found} ${incomplete} of ${checks.length} checks could not be completed.`;
 }

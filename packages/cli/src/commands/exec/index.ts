@@ -3,10 +3,9 @@ import { sleep } from '@lictor/base';
 import { EXEC_EVENT, EXEC_KEYS, type ExecEvent, execFolder, type ExecJob } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { HeldSession } from '@lictor/sdk/internal';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
+import { CommandFailure, defineApiCommand, EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { loadDataSource } from '../../framework/data-source.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, durationFlag, stringFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, durationFlag, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 import { eventFilterFlags, parseEventFilters } from '../event-filters.ts';
@@ -15,7 +14,6 @@ import { followJob } from './results.ts';
 const SESSION_TTL_MS = 15_000;
 
 export const command = defineApiCommand({
-  synopsis: 'Run a command on the nodes of the cluster',
   usage: `
 Usage: {program} exec [options] [- | COMMAND...]
 

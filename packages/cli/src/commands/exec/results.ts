@@ -1,7 +1,6 @@
 import { EXEC_KEYS, type ExecReport, parseExecKey } from '@lictor/protocol/internal';
 import { type LictorClient, watch } from '@lictor/sdk';
-import { withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
+import { EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { type Io, print, printError, waitForReader } from '../../framework/io.ts';
 import { printable } from '../../text/printable.ts';
 

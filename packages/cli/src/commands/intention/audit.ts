@@ -1,16 +1,13 @@
 import { WILDCARD } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag } from '../../framework/flag-types.ts';
+import { booleanFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { auditedDestinations, scopeName, warnOfAudit } from './audited.ts';
-import { callerName } from './names.ts';
+import { auditedDestinations, callerName, scopeName, warnOfAudit } from './shared.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Report denials without enforcing them',
   usage: `
 Usage: {program} intention audit [options]
 Usage: {program} intention audit [options] -on|-off [SRC] DST
@@ -33,7 +30,7 @@ Usage: {program} intention audit [options] -on|-off [SRC] DST
     const [first, second] = args;
     if (first === undefined && !flags.on && !flags.off) {
       print(io, await withErrorPrefix('Error reading the audit mode', () => list(client(), consistencyOf(flags))));
-      return EXIT.ok;
+      return;
     }
     if (first === undefined || args.length > 2 || flags.on === flags.off)
       throw new CommandFailure('Give either -on or -off, and DST or SRC DST');
@@ -42,7 +39,6 @@ Usage: {program} intention audit [options] -on|-off [SRC] DST
     );
     print(io, `Audit mode is ${flags.on ? 'on' : 'off'} for ${second === undefined ? scopeName(first) : `${first} => ${second}`}.`);
     if (flags.off) await warnOfAudit(client(), io, second ?? first);
-    return EXIT.ok;
   },
 });
 

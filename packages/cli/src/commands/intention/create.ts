@@ -1,14 +1,12 @@
-import { InputError, type InputDocument, intentionRequest, parseInput, schema } from '@lictor/protocol/internal';
+import { type InputDocument, InputError, intentionRequest, parseInput, schema } from '@lictor/protocol/internal';
 import type { IntentionInput, LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, mapFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, mapFlag } from '../../framework/flags.ts';
 import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
-import { addIntention } from './add.ts';
-import { destinationOf, formatIntention, parseTarget, sourceOf } from './names.ts';
+import { addIntention, destinationOf, formatIntention, parseTarget, sourceOf } from './shared.ts';
 
 /**
  * The schema of an intention in a file. Fields that the agent computes are accepted, so that its answers can be written back, but they are
@@ -26,7 +24,6 @@ const SENT_FIELDS = ['ID', 'Description', 'SourceNS', 'SourcePeer', 'Destination
 const L7_REFUSAL = 'an intention with Permissions cannot be created by this command';
 
 export const command = defineApiCommand({
-  synopsis: 'Allow or deny connections from one service to another',
   usage: `
 Usage: {program} intention create [options] SRC DST
 Usage: {program} intention create [options] -file FILE...
@@ -62,7 +59,6 @@ Usage: {program} intention create [options] -file FILE...
       await withErrorPrefix(`Error creating intention ${JSON.stringify(text)}`, () => addIntention(connected, intention));
       print(io, `Created: ${text}`);
     }
-    return EXIT.ok;
   },
 });
 

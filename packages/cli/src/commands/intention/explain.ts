@@ -1,6 +1,7 @@
 import {
   type CanonicalRequest,
   compareIntentions,
+  compileRouteMatch,
   type Decision,
   describeRule,
   evaluateIntention,
@@ -8,17 +9,15 @@ import {
   type RequestSketch,
   ruleIdOf,
 } from '@lictor/mesh/internal';
-import { type Intention, isSameName, WILDCARD } from '@lictor/protocol/internal';
+import { type DiscoveryChain, type Intention, isSameName, WILDCARD } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { listFlag, stringFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, EXIT, withErrorPrefix } from '../../framework/command.ts';
+import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
-import { formatIntention } from './names.ts';
-import { type ChainPath, formatChainPaths, pathsThrough, withSentPath } from './route.ts';
+import { formatIntention } from './shared.ts';
 
 interface Explanation {
   readonly decision: Decision;
@@ -28,8 +27,17 @@ interface Explanation {
   readonly dependsOnRequest: boolean;
 }
 
+/** One path through a discovery chain, from its start to a target. */
+export interface ChainPath {
+  /** The position of the route in the router, `default` for the catch-all route, or empty without a router. */
+  readonly Route: string;
+  readonly Percent: number;
+  readonly Target: string;
+  readonly Service: string;
+  readonly Failover: readonly string[];
+}
+
 export const command = defineApiCommand({
-  synopsis: 'Explain why a connection or request is allowed or denied',
   usage: `
 Usage: {program} intention explain [options] SRC DST
 
@@ -48,7 +56,7 @@ Usage: {program} intention explain [options] SRC DST
     method: stringFlag('Set the method of the request. Default: GET, if -path or -header is given.'),
     path: stringFlag('Set the path of the request. Default: /, if -method or -header is given.'),
     header: listFlag('Add a header to the request, as "name: value". May be given more than once.'),
-    format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+    format: formatFlag,
   },
   usageExitCode: EXIT.other,
   run: async ({ flags, args, io, client }) => {
@@ -188,4 +196,43 @@ function formatJson({ decision, candidates, dependsOnRequest }: Explanation, cha
     ...(chainPaths.length > 0 && { Chain: chainPaths }),
   };
   return JSON.stringify(view, undefined, '    ');
+}
+
+/** Restores the path as the caller sends it. Intentions match its canonical form, but a router matches the original. */
+function withSentPath(request: CanonicalRequest, target: string | undefined): CanonicalRequest {
+  const [path = ''] = target?.startsWith('/') === true ? target.split('?', 1) : [request.path];
+  return { ...request, path, pathReadings: [path] };
+}
+
+/** Returns the paths that a request can take through the chain, or without a request the paths of all routes. */
+function pathsThrough(chain: DiscoveryChain, request: CanonicalRequest | undefined): readonly ChainPath[] {
+  const follow = (key: string, Route: string, Percent: number): ChainPath[] => {
+    const node = chain.Nodes[key];
+    if (node === undefined) return [];
+    if (node.Type === 'splitter') return node.Splits.flatMap(({ NextNode, Weight = 0 }) => follow(NextNode, Route, Weight));
+    if (node.Type === 'resolver') {
+      const { Target, Failover } = node.Resolver;
+      return [{ Route, Percent, Target, Service: chain.Targets[Target]?.Service ?? '', Failover: Failover?.Targets ?? [] }];
+    }
+    const taken = request && node.Routes.find(({ Definition }) => compileRouteMatch(Definition.Match?.HTTP)(request));
+    return node.Routes.flatMap((route, position) => {
+      if (taken !== undefined && taken !== route) return [];
+      const name = route === node.Routes.at(-1) ? 'default' : String(position);
+      const { Redirect, DirectResponse: answer = Redirect } = route.Definition.Destination ?? {};
+      if (answer === undefined) return follow(route.NextNode, name, 100);
+      return { Route: name, Percent, Target: `the status ${answer.StatusCode ?? 302}`, Service: chain.ServiceName, Failover: [] };
+    });
+  };
+  return follow(chain.StartNode, '', 100);
+}
+
+function formatChainPaths(chainPaths: readonly ChainPath[], destination: string): string {
+  const rows = chainPaths.map(({ Route, Percent, Target, Failover }) => [
+    ...(Route === '' ? [] : [`route ${Route}`]),
+    `${Percent}%`,
+    [Target, ...Failover].join(', or else '),
+  ]);
+  const others = [...new Set(chainPaths.map(({ Service }) => Service))].filter((service) => !isSameName(service, destination));
+  const note = others.length === 0 ? '' : `\nWhat goes to ${others.join(' or ')} is decided by the intentions of that service instead.`;
+  return `The discovery chain of ${destination} leads to:\n${columnize(rows).replaceAll(/^/gm, '  ')}${note}`;
 }

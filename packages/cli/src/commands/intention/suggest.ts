@@ -8,16 +8,14 @@ import {
   type UnsettledPair,
 } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, limitArguments, withErrorPrefix } from '../../framework/command.ts';
+import { booleanFlag, stringFlag } from '../../framework/flags.ts';
 import { hiddenOf } from '../../framework/hidden.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { escapeUnprintable, printable } from '../../text/printable.ts';
-import { addIntention } from './add.ts';
-import { callerName } from './names.ts';
+import { addIntention, callerName } from './shared.ts';
 
 const PAIR_COLUMNS = ['Source', 'Destination', 'Calls', 'First seen', 'Last seen'];
 /** The servers set these fields of an entry and of its sources. */
@@ -33,7 +31,6 @@ const COMPUTED_FIELDS = new Set([
 ]);
 
 export const command = defineApiCommand({
-  synopsis: 'Propose intentions for the calls that were observed',
   usage: `
 Usage: {program} intention suggest [options]
 
@@ -59,7 +56,7 @@ Usage: {program} intention suggest [options]
   },
   run: async ({ flags, args, io, client }) => {
     const { destination, format, 'default-deny': isPreview } = flags;
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     if (!['pretty', 'json', 'hcl'].includes(format)) throw new CommandFailure(`Unknown format: ${format}`);
     if (format === 'hcl' && destination === '')
       throw new CommandFailure('-format=hcl requires -destination, because a file has one config entry');
@@ -84,7 +81,6 @@ Usage: {program} intention suggest [options]
       print(io, await withErrorPrefix('Error reading the config entry', () => formatEntry(client(), destination, found)));
     else print(io, formatTables(found, isPreview));
     if (flags.apply) for (const suggestion of found.Suggestions) await apply(client(), suggestion, io);
-    return EXIT.ok;
   },
 });
 

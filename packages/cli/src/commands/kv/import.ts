@@ -2,8 +2,7 @@ import { InputError, parseInputJson, schema } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument, type TextInput } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
+import { stringFlag } from '../../framework/flags.ts';
 import { serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 import { decodeBase64 } from '../../text/base64.ts';
@@ -27,7 +26,6 @@ interface ImportEntry {
 }
 
 export const command = defineApiCommand({
-  synopsis: 'Store keys from the JSON of an export',
   usage: `
 Usage: {program} kv import [options] DATA
 
@@ -47,7 +45,6 @@ Usage: {program} kv import [options] DATA
       await withErrorPrefix(`Error! Failed writing data for key ${key}`, () => kv.put(key, entry.value, { flags: entry.flags }));
       print(io, `Imported: ${key}`);
     }
-    return EXIT.ok;
   },
 });
 

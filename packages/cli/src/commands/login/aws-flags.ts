@@ -1,6 +1,5 @@
 import { CommandFailure } from '../../framework/command.ts';
-import { booleanFlag, stringFlag } from '../../framework/flag-types.ts';
-import type { FlagValues } from '../../framework/flags.ts';
+import { booleanFlag, type FlagValues, stringFlag } from '../../framework/flags.ts';
 
 export const awsFlags = {
   'aws-auto-bearer-token': booleanFlag('Log in with AWS credentials, which are found as the AWS SDKs find them.'),

@@ -6,9 +6,7 @@ import { decodeText } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { goFileError } from '../../framework/data-source.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, mapFlag, stringFlag } from '../../framework/flag-types.ts';
-import type { FlagValues } from '../../framework/flags.ts';
+import { booleanFlag, type FlagValues, mapFlag, stringFlag } from '../../framework/flags.ts';
 import { clientFlags, createHttpClient, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import type { Io } from '../../framework/io.ts';
 import { awsFlags, validateAwsFlags } from './aws-flags.ts';
@@ -32,7 +30,6 @@ const loginFlags = {
 type LoginFlags = FlagValues<typeof loginFlags>;
 
 export const command = defineCommand({
-  synopsis: 'Exchange a credential of another system for a token',
   usage: `
 Usage: {program} login [options]
 
@@ -60,7 +57,6 @@ Usage: {program} login [options]
           : client.acl.login({ ...request, BearerToken: bearerToken }),
       );
       await withErrorPrefix(SINK_ERROR, () => writeSink(sink, SecretID));
-      return EXIT.ok;
     } finally {
       await client.close();
     }

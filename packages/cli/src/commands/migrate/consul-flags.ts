@@ -1,9 +1,8 @@
+import type { Cluster } from '@lictor/migrate';
 import { CommandFailure, describeError } from '../../framework/command.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
-import type { FlagValues } from '../../framework/flags.ts';
+import { type FlagValues, stringFlag } from '../../framework/flags.ts';
 import { createHttpClient } from '../../framework/http-flags.ts';
 import type { Io } from '../../framework/io.ts';
-import type { Side } from '../../migrate/side.ts';
 
 /** The flags for the connection to Consul. The usual flags and the variables `CONSUL_*` are those for Lictor. */
 export const consulFlags = {
@@ -17,7 +16,7 @@ export const consulFlags = {
 } as const;
 
 /** The caller closes the connection. @throws CommandFailure */
-export function connectToConsul(flags: FlagValues<typeof consulFlags>, io: Io): Side & AsyncDisposable {
+export function connectToConsul(flags: FlagValues<typeof consulFlags>, io: Io): Cluster & AsyncDisposable {
   if (flags['consul-http-addr'] === '') throw new CommandFailure('Name an agent of Consul with -consul-http-addr');
   const values = {
     'http-addr': flags['consul-http-addr'],

@@ -1,16 +1,13 @@
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag } from '../../framework/flag-types.ts';
+import { type Cluster, findServingNodes, removeMigrationState } from '@lictor/migrate';
+import { defineApiCommand, limitArguments, withErrorPrefix } from '../../framework/command.ts';
+import { booleanFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { findServingNodes, removeTraces } from '../../migrate/finish.ts';
-import type { Side } from '../../migrate/side.ts';
 import { printable } from '../../text/printable.ts';
 import { connectToConsul, consulFlags } from './consul-flags.ts';
 
 const SHOWN_NODES = 10;
 
 export const command = defineApiCommand({
-  synopsis: 'Remove what a sync has left in both clusters',
   usage: `
 Usage: {program} migrate finish -consul-http-addr ADDRESS [options]
 
@@ -25,20 +22,19 @@ Usage: {program} migrate finish -consul-http-addr ADDRESS [options]
     ),
   },
   run: async ({ flags, args, io, client }) => {
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     await using consul = flags.force && flags['consul-http-addr'] === '' ? undefined : connectToConsul(flags, io);
-    const sides: readonly Side[] = [{ name: 'Lictor', client: client() }, ...(consul === undefined ? [] : [consul])];
-    if (!flags.force) await withErrorPrefix('Nothing was removed', () => requireOneSide(sides));
-    for (const side of sides) {
-      const count = await withErrorPrefix(`Error cleaning ${side.name}`, () => removeTraces(side));
-      print(io, `${side.name}: removed the keys of the sync, and ${count} ${count === 1 ? 'copy of a node' : 'copies of nodes'}.`);
+    const clusters: readonly Cluster[] = [{ name: 'Lictor', client: client() }, ...(consul === undefined ? [] : [consul])];
+    if (!flags.force) await withErrorPrefix('Nothing was removed', () => requireOneSide(clusters));
+    for (const cluster of clusters) {
+      const count = await withErrorPrefix(`Error cleaning ${cluster.name}`, () => removeMigrationState(cluster));
+      print(io, `${cluster.name}: removed the keys of the sync, and ${count} ${count === 1 ? 'copy of a node' : 'copies of nodes'}.`);
     }
-    return EXIT.ok;
   },
 });
 
-async function requireOneSide(sides: readonly Side[]): Promise<void> {
-  const [inLictor = [], inConsul = []] = await Promise.all(sides.map(findServingNodes));
+async function requireOneSide(clusters: readonly Cluster[]): Promise<void> {
+  const [inLictor = [], inConsul = []] = await Promise.all(clusters.map(findServingNodes));
   if (inLictor.length === 0 || inConsul.length === 0) return;
   const names = `${inConsul.slice(0, SHOWN_NODES).join(', ')}${inConsul.length > SHOWN_NODES ? ', ...' : ''}`;
   throw new Error(`both sides have services, which would no longer find each other. Move ${printable(names)} first, or use -force`);

@@ -1,20 +1,15 @@
 import { resolve } from 'node:path';
 import { agentEnvironment } from '@lictor/agent/internal';
-import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
+import { assessFiles, assessInventory, type PlanFinding, readInventory, VERDICTS } from '@lictor/migrate';
+import { CommandFailure, defineCommand, EXIT, withErrorPrefix } from '../../framework/command.ts';
+import { stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { readEstate } from '../../migrate/plan/estate.ts';
-import { type PlanFinding, VERDICTS } from '../../migrate/plan/finding.ts';
-import { judgeEstate } from '../../migrate/plan/judge-estate.ts';
-import { judgeFiles } from '../../migrate/plan/judge-files.ts';
 import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { connectToConsul, consulFlags } from './consul-flags.ts';
 
 const HEADINGS = { blocks: 'Blocks the move', differs: 'Differs', carries: 'Carries over' } as const;
 
 export const command = defineCommand({
-  synopsis: 'Report what carries over from a Consul',
   usage: `
 Usage: {program} migrate plan -consul-http-addr ADDRESS [options] [PATH...]
 
@@ -29,9 +24,9 @@ Usage: {program} migrate plan -consul-http-addr ADDRESS [options] [PATH...]
   run: async ({ flags, args, io }) => {
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure("-format must be either 'pretty' or 'json'");
     await using consul = connectToConsul(flags, io);
-    const estate = await withErrorPrefix('Error reading Consul', () => readEstate(consul));
+    const inventory = await withErrorPrefix('Error reading Consul', () => readInventory(consul));
     const agents = args.map((paths) => paths.split(',').map((path) => resolve(io.cwd, path)));
-    const found = [...judgeEstate(estate), ...agents.flatMap((paths) => judgeFiles(paths, estate.settings, agentEnvironment))];
+    const found = [...assessInventory(inventory), ...agents.flatMap((paths) => assessFiles(paths, inventory.settings, agentEnvironment))];
     const Findings = VERDICTS.flatMap((verdict) => found.filter(({ Verdict }) => Verdict === verdict));
     const CanMove = Findings.every(({ Verdict }) => Verdict !== 'blocks');
     print(

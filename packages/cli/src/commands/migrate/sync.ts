@@ -1,15 +1,12 @@
 import { systemClock, systemRandom } from '@lictor/base/system';
+import { describeProblem, openSync } from '@lictor/migrate';
 import { createTextLogger } from '@lictor/proxy/internal';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, integerFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
+import { booleanFlag, integerFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { openSync } from '../../migrate/sync.ts';
-import { describeProblem } from '../../migrate/task.ts';
 import { connectToConsul, consulFlags } from './consul-flags.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Keep Lictor current from a Consul while nodes move',
   usage: `
 Usage: {program} migrate sync -consul-http-addr ADDRESS [options]
 
@@ -28,7 +25,7 @@ Usage: {program} migrate sync -consul-http-addr ADDRESS [options]
   },
   handlesSignals: true,
   run: async ({ flags, given, args, io, client }) => {
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     if (flags['snapshot-index'] < 0) throw new CommandFailure('-snapshot-index cannot be negative');
     await using consul = connectToConsul(flags, io);
     const lictor = { name: 'Lictor', client: client() } as const;

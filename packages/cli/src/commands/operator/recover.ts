@@ -3,13 +3,15 @@ import { usedFolderOf } from '@lictor/agent/internal';
 import { silentLogger } from '@lictor/base';
 import { inspectDataDir, planRecovery, type RecoveryPlan, type Survivor, writePeers } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, mapFlag } from '../../framework/flag-types.ts';
+import { booleanFlag, mapFlag } from '../../framework/flags.ts';
 import { type Io, print } from '../../framework/io.ts';
-import { describePlan, describeSurvivors } from './describe-recovery.ts';
+import { columnize } from '../../text/columns.ts';
+
+const ANSWER_MAX_CHARS = 100;
+
+const HEADER = ['Data Dir', 'Node ID', 'Term', 'Last Index', 'Last Term', 'Committed', 'Snapshot', 'Voters', 'Use'];
 
 export const command = defineCommand({
-  synopsis: 'Recover a cluster that has lost its quorum',
   usage: `
 Usage: {program} operator recover [options] DATA-DIR ...
 
@@ -41,10 +43,9 @@ Usage: {program} operator recover [options] DATA-DIR ...
       planRecovery(survivors, new Map(Object.entries(flags.server))),
     );
     print(io, `${describeSurvivors(plan, survivors)}\n\n${describePlan(plan)}`);
-    if (flags['dry-run']) return EXIT.ok;
+    if (flags['dry-run']) return;
     if (!flags.yes && !(await isConfirmed(io))) throw new CommandFailure('Nothing was changed.');
     await apply(plan, io);
-    return EXIT.ok;
   },
 });
 
@@ -70,8 +71,6 @@ async function isConfirmed(io: Io): Promise<boolean> {
   return typed.trim() === 'yes';
 }
 
-const ANSWER_MAX_CHARS = 100;
-
 async function apply({ kept, dropped, peers }: RecoveryPlan, io: Io): Promise<void> {
   for (const { dataDir } of kept) {
     await withErrorPrefix(`Error writing peers.json to ${dataDir}`, () => writePeers(dataDir, peers));
@@ -81,4 +80,70 @@ async function apply({ kept, dropped, peers }: RecoveryPlan, io: Io): Promise<vo
   if (dropped.length > 0)
     print(io, `Empty ${dropped.map(({ survivor }) => survivor.dataDir).join(' and ')} before those servers join again.`);
   print(io, 'Servers that failed must also have an empty data directory before they join again.');
+}
+
+/** Formats a table with one line for each surviving server, with the most advanced log first. */
+function describeSurvivors(plan: RecoveryPlan, survivors: readonly Survivor[]): string {
+  const inOrder = survivors.toSorted((left, right) => right.last.term - left.last.term || right.last.index - left.last.index);
+  const rows = inOrder.map((survivor) => [
+    survivor.dataDir,
+    survivor.nodeId,
+    String(survivor.term),
+    String(survivor.last.index),
+    String(survivor.last.term),
+    String(survivor.commit),
+    survivor.snapshot.index === 0 ? '-' : String(survivor.snapshot.index),
+    String(survivor.membership.voters.length),
+    useOf(survivor, plan),
+  ]);
+  return columnize([HEADER, ...rows]);
+}
+
+function useOf(survivor: Survivor, { best, dropped }: RecoveryPlan): string {
+  if (survivor === best) return 'best log';
+  const reason = dropped.find((each) => each.survivor === survivor)?.reason;
+  if (reason === 'diverged') return 'not used: contradicts the best log';
+  if (reason === 'behind') return 'not used: too many are behind';
+  return 'yes';
+}
+
+/** Describes possible losses and the servers of the new cluster. */
+function describePlan(plan: RecoveryPlan): string {
+  return [...losses(plan), '', 'The new cluster:', ...plan.peers.map(({ id, address }) => `   ${id}  ${address}`), ...warnings(plan)].join(
+    '\n',
+  );
+}
+
+function losses({ best, missing, voters, mayLoseAcknowledged, uncertain, dropped }: RecoveryPlan): string[] {
+  const lines = [`The new cluster continues from entry ${best.last.index} of term ${best.last.term}, in ${best.dataDir}.`];
+  lines.push(
+    mayLoseAcknowledged
+      ? `DATA MAY BE LOST: ${missing.length} of ${voters.length} voters are missing. They are a majority, and may have acknowledged writes that this log does not contain.`
+      : `No acknowledged write is lost: ${missing.length === 0 ? 'no voter is missing' : `only ${missing.length} of ${voters.length} voters are missing`}.`,
+  );
+  if (uncertain !== undefined) {
+    const { from, through } = uncertain;
+    const which = from === through ? `Entry ${from} is` : `Entries ${from} to ${through} are`;
+    lines.push(`${which} kept, but may not have been committed. The client may have received an error or no answer.`);
+  }
+  for (const { survivor, reason } of dropped) {
+    if (reason === 'diverged') lines.push(`Entries that only ${survivor.dataDir} contains were never committed and are dropped.`);
+  }
+  return lines;
+}
+
+function warnings({ hasQuorum, missing, kept, peers }: RecoveryPlan): string[] {
+  const lines: string[] = [];
+  if (hasQuorum) lines.push('', 'These servers are a majority. Start them, and they elect a leader without a recovery.');
+  if (missing.length > 0) lines.push('', `Missing: ${missing.join(', ')}. These servers must never start again with their old data.`);
+  const unseen = peers.filter(({ id }) => !kept.some(({ nodeId }) => nodeId === id));
+  if (unseen.length > 0) {
+    lines.push(
+      '',
+      `Not inspected: ${unseen.map(({ id }) => id).join(', ')}. Compare the log of each with the best one, then recover it with the same -server flags.`,
+    );
+  }
+  const repeated = kept.filter(({ hasPeersFile }) => hasPeersFile);
+  if (repeated.length > 0) lines.push('', `An existing peers.json is replaced in: ${repeated.map(({ dataDir }) => dataDir).join(', ')}`);
+  return lines;
 }

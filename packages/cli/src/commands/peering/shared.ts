@@ -1,7 +1,7 @@
 import type { Peering } from '@lictor/protocol/internal';
 import { type LictorClient, stringifyJson } from '@lictor/sdk';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
-import { mapFlag, stringFlag } from '../../framework/flag-types.ts';
+import { mapFlag, stringFlag } from '../../framework/flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 
 export const nameFlag = stringFlag('The name that the peer has in this cluster. Required.');

@@ -2,7 +2,7 @@ import { type HostPort, joinHostPort, sleep, splitHostPort } from '@lictor/base'
 import { systemClock } from '@lictor/base/system';
 import { isSameName } from '@lictor/protocol/internal';
 import { type ConfigSource, DEFAULTS, parsePort, type PublicListenerConfig } from '@lictor/proxy/internal';
-import { type AgentService, type LictorClient, TransportError } from '@lictor/sdk';
+import { type LictorClient, TransportError } from '@lictor/sdk';
 import { CommandFailure, describeError } from '../../framework/command.ts';
 import { type Io, print } from '../../framework/io.ts';
 import type { ProxyFlagValues } from './flags.ts';
@@ -37,14 +37,9 @@ export async function configSource(values: ProxyFlagValues, client: LictorClient
 
 /** The ID of the single proxy that is registered for a service instance. */
 export async function findSidecar(client: LictorClient, sidecarFor: string): Promise<string> {
-  let services: Readonly<Record<string, AgentService>>;
-  try {
-    services = await client.agent.services();
-  } catch (error) {
-    throw new Error(`Failed looking up sidecar proxy info for ${sidecarFor}: ${describeError(error)}`, {
-      cause: error,
-    });
-  }
+  const services = await client.agent.services().catch((cause: unknown) => {
+    throw new Error(`Failed looking up sidecar proxy info for ${sidecarFor}: ${describeError(cause)}`, { cause });
+  });
   const ids = Object.values(services)
     .filter(({ Kind, Proxy: proxy }) => Kind === 'connect-proxy' && isSameName(proxy?.DestinationServiceID ?? '', sidecarFor))
     .map(({ ID }) => ID);

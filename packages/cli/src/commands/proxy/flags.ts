@@ -1,7 +1,6 @@
 import { parseUpstreamFlag, type UpstreamConfig } from '@lictor/proxy/internal';
 import { describeError } from '../../framework/command.ts';
-import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flag-types.ts';
-import { type Flag, FlagError, type FlagValues } from '../../framework/flags.ts';
+import { booleanFlag, durationFlag, type Flag, FlagError, type FlagValues, listFlag, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 
 const upstreamFlag: Flag<ReadonlyMap<string, UpstreamConfig>> = {

@@ -1,6 +1,5 @@
 import { startChild } from '../../framework/child-process.ts';
-import { CommandFailure, defineApiCommand, describeError } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT } from '../../framework/command.ts';
 import type { Io } from '../../framework/io.ts';
 import { proxyFlags } from './flags.ts';
 import { runSidecar } from './sidecar.ts';
@@ -9,7 +8,6 @@ import { runSidecar } from './sidecar.ts';
 const NOT_STARTED = 127;
 
 export const command = defineApiCommand({
-  synopsis: 'Run a program together with its sidecar',
   usage: `
 Usage: {program} proxy run [options] -- PROGRAM [args]
 

@@ -1,8 +1,7 @@
 import { createAgentControlPlane, createHostedProxy, type SocketKeeper } from '@lictor/proxy/internal';
 import type { LictorClient } from '@lictor/sdk';
-import { CommandFailure, describeError } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { type Io, print, printError } from '../../framework/io.ts';
+import { CommandFailure, describeError, EXIT } from '../../framework/command.ts';
+import { type Io, print, printError, stopRequested } from '../../framework/io.ts';
 import { configSource, heading } from './config-source.ts';
 import type { ProxyFlagValues } from './flags.ts';
 import { Handover, type HandoverSettings } from './handover/handover.ts';
@@ -33,7 +32,10 @@ export interface DataPlane {
 export function runSidecar(invocation: SidecarInvocation, whileReady: () => Promise<number>): Promise<number | undefined> {
   const { flags, client } = invocation;
   const prepare = async ({ options, deps }: ProxySetup, banner: Io, keeper?: SocketKeeper): Promise<DataPlane> => {
-    const source = await withPreparationError('Error preparing configuration', () => configSource(flags, client(), banner));
+    const source = await configSource(flags, client(), banner).catch((cause: unknown) => {
+      if (cause instanceof CommandFailure) throw cause;
+      throw new CommandFailure(`==> Error preparing configuration: ${describeError(cause)}`, EXIT.failure, { cause });
+    });
     const id = source.kind === 'agent' ? source.proxyId : source.config.service;
     const controlPlane = createAgentControlPlane(client());
     const proxy = createHostedProxy({ ...options, source }, { ...deps, controlPlane, sockets: keeper?.socketsOf(id) });
@@ -94,18 +96,5 @@ export async function runDataPlane(
     closeProfiles?.();
     await setup.close();
     heading(banner, 'Consul Connect proxy shutdown');
-  }
-}
-
-export function stopRequested({ signal }: Io): Promise<void> {
-  return new Promise((resolve) => (signal.aborted ? resolve() : signal.addEventListener('abort', () => resolve(), { once: true })));
-}
-
-async function withPreparationError<T>(context: string, action: () => Promise<T>): Promise<T> {
-  try {
-    return await action();
-  } catch (error) {
-    if (error instanceof CommandFailure) throw error;
-    throw new CommandFailure(`==> ${context}: ${describeError(error)}`, EXIT.failure, { cause: error });
   }
 }

@@ -1,18 +1,15 @@
 import { systemClock } from '@lictor/base/system';
-import type { ProxyReport } from '@lictor/protocol/internal';
+import { formatDuration, type ProxyReport } from '@lictor/protocol/internal';
 import type { NodeProxyStatus, ProxyStatus } from '@lictor/proxy/internal';
-import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, describeError, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
+import { formatFlag, stringFlag } from '../../framework/flags.ts';
 import { hiddenOf } from '../../framework/hidden.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { printable } from '../../text/printable.ts';
 import { readProxyStatus } from './admin.ts';
-import { formatReport, formatReports, fromNow } from './reports.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Show the state of running proxies',
   usage: `
 Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
 
@@ -34,10 +31,10 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
 `,
   flags: {
     'admin-addr': stringFlag('Ask the sidecar whose admin endpoint is at this host:port.', '', 'address'),
-    format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+    format: formatFlag,
   },
   run: async ({ flags: { 'admin-addr': address, format }, args, io, client }) => {
-    if (args.length > 1) throw new CommandFailure(`Too many arguments (expected 1, got ${args.length})`);
+    limitArguments(args, 1);
     if (format !== 'pretty' && format !== 'json') throw new CommandFailure(`Unknown format: ${format}`);
     if (address === '') {
       const { value, meta } = await withErrorPrefix('Error asking the agent', () =>
@@ -62,26 +59,6 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
   },
 });
 
-function showReports(all: readonly ProxyReport[], name: string | undefined, format: 'pretty' | 'json', io: Io): number {
-  const reports = all.filter(({ ProxyID, Service }) => name === undefined || name === ProxyID || name === Service);
-  if (name !== undefined && reports.length === 0)
-    throw new CommandFailure(`This agent has no proxy "${name}", or the token lacks service:write for its service.`);
-  const nowMs = systemClock.now();
-  if (format === 'json') print(io, JSON.stringify(reports, null, 2));
-  else print(io, name === undefined ? formatReports(reports, nowMs) : reports.map((report) => formatReport(report, nowMs)).join('\n\n'));
-  return reports.every(({ State }) => State === 'current') ? EXIT.ok : EXIT.other;
-}
-
-function formatNodeStatus({ State, Error: error, Proxies, Left }: NodeProxyStatus): string {
-  const proxies = Proxies.map((each) => [each.ID, each.Service, each.State, String(each.Failures), each.Error || '-']);
-  const tables = [
-    [['Proxy', 'Service', 'State', 'Failures', 'Error'], ...proxies],
-    [['Left to another proxy', 'Reason'], ...Left.map(({ ID, Reason }) => [ID, Reason])],
-  ];
-  const head = [['State:', State], ...(error === '' ? [] : [['Error:', error]])];
-  return [head, ...tables.filter((rows) => rows.length > 1)].map((rows) => columnize(rows.map((row) => row.map(printable)))).join('\n\n');
-}
-
 export function formatStatus(status: ProxyStatus, nowMs: number): string {
   const { Upstreams, PlaintextCallers } = status;
   const targets = Upstreams.flatMap(({ Name, Protocol, Targets }) =>
@@ -105,6 +82,26 @@ export function formatStatus(status: ProxyStatus, nowMs: number): string {
   return [summary(status, nowMs), ...tables.filter((rows) => rows.length > 1)].map((rows) => columnize(rows)).join('\n\n');
 }
 
+function showReports(all: readonly ProxyReport[], name: string | undefined, format: 'pretty' | 'json', io: Io): number {
+  const reports = all.filter(({ ProxyID, Service }) => name === undefined || name === ProxyID || name === Service);
+  if (name !== undefined && reports.length === 0)
+    throw new CommandFailure(`This agent has no proxy "${name}", or the token lacks service:write for its service.`);
+  const nowMs = systemClock.now();
+  if (format === 'json') print(io, JSON.stringify(reports, null, 2));
+  else print(io, name === undefined ? formatReports(reports, nowMs) : reports.map((report) => formatReport(report, nowMs)).join('\n\n'));
+  return reports.every(({ State }) => State === 'current') ? EXIT.ok : EXIT.other;
+}
+
+function formatNodeStatus({ State, Error: error, Proxies, Left }: NodeProxyStatus): string {
+  const proxies = Proxies.map((each) => [each.ID, each.Service, each.State, String(each.Failures), each.Error || '-']);
+  const tables = [
+    [['Proxy', 'Service', 'State', 'Failures', 'Error'], ...proxies],
+    [['Left to another proxy', 'Reason'], ...Left.map(({ ID, Reason }) => [ID, Reason])],
+  ];
+  const head = [['State:', State], ...(error === '' ? [] : [['Error:', error]])];
+  return [head, ...tables.filter((rows) => rows.length > 1)].map((rows) => columnize(rows.map((row) => row.map(printable)))).join('\n\n');
+}
+
 function summary(status: ProxyStatus, nowMs: number): string[][] {
   const { State, Identity, SnapshotAgeMs, Audit } = status;
   if (Identity === null) return [['State:', `${State} (no certificate yet)`]];
@@ -120,4 +117,70 @@ function summary(status: ProxyStatus, nowMs: number): string[][] {
     ['Key exchange:', status.KeyExchangeGroups.map((group) => (group.includes('MLKEM') ? `${group} (post-quantum)` : group)).join(', ')],
     ['Snapshot:', SnapshotAgeMs === null ? 'none from this agent: TCP only' : `changed ${fromNow(-SnapshotAgeMs)}`],
   ];
+}
+
+/** Formats a table with one line for each proxy, followed by their errors, rejections and warnings. */
+function formatReports(reports: readonly ProxyReport[], nowMs: number): string {
+  if (reports.length === 0) return 'This agent has no proxies for which the token has service:write.';
+  const sorted = reports.toSorted((a, b) => nameOf(a).localeCompare(nameOf(b), 'en'));
+  const rows = sorted.map((one) => [
+    one.ProxyID || '-',
+    one.Node,
+    one.Service,
+    one.Stream?.Software || '-',
+    one.State,
+    ago(one.SyncedAt, nowMs),
+  ]);
+  const problems = sorted.map((report) => [`${nameOf(report)}:`, ...problemsOf(report)]).filter((lines) => lines.length > 1);
+  const table = columnize([['Proxy', 'Node', 'Service', 'Software', 'State', 'Synced'], ...rows.map((row) => row.map(printable))]);
+  return [table, ...problems.map((lines) => lines.map(printable).join('\n  '))].join('\n\n');
+}
+
+/** Formats the whole report of one proxy: its stream, its resources and its problems. */
+function formatReport(report: ProxyReport, nowMs: number): string {
+  const { Stream, Resources } = report;
+  const summary = [
+    ['Proxy:', report.ProxyID || '-'],
+    ['Node:', report.Node],
+    ['Service:', report.Service],
+    ['State:', report.State],
+    ['Software:', Stream?.Software || '-'],
+    [
+      'Stream:',
+      Stream === null ? '-' : `${Stream.Protocol} from ${Stream.Address || 'a Unix socket'}, opened ${ago(Stream.ConnectedAt, nowMs)}`,
+    ],
+    ['Changed:', ago(report.ChangedAt, nowMs)],
+    ['Synced:', ago(report.SyncedAt, nowMs)],
+  ];
+  const resources = Resources.map(({ Kind, Count, Version, AcknowledgedAt }) => [Kind, String(Count), Version, ago(AcknowledgedAt, nowMs)]);
+  const parts = [
+    columnize(summary.map((row) => row.map(printable))),
+    resources.length === 0 ? '' : columnize([['Resources', 'Count', 'Version', 'Last ACK'], ...resources]),
+    problemsOf(report).map(printable).join('\n'),
+  ];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+function fromNow(offsetMs: number): string {
+  const duration = formatDuration(Math.round(Math.abs(offsetMs) / 1000) * 1000);
+  return offsetMs > 0 ? `in ${duration}` : `${duration} ago`;
+}
+
+function problemsOf(report: ProxyReport): readonly string[] {
+  return [
+    ...(report.Error === '' ? [] : [`Error: ${report.Error}`]),
+    ...report.Rejections.flatMap(({ Kind, Names, Detail, Causes }) => [
+      `Rejected ${Kind} ${Names.join(', ')}: ${Detail}`,
+      ...Causes.map((cause) => `  Likely cause: ${cause}`),
+    ]),
+    ...report.Warnings.map((warning) => `Warning: ${warning}`),
+  ];
+}
+
+function nameOf({ ProxyID, Service }: ProxyReport): string {
+  return ProxyID || Service;
+}
+
+function ago(time: string, nowMs: number): string {
+  return time === '' ? '-' : fromNow(Math.min(0, Date.parse(time) - nowMs));
 }

@@ -1,15 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { systemClock } from '@lictor/base/system';
-import { inspectArchive } from '@lictor/server/internal';
+import { consumeArchive, inspectArchive, isConsulState, recordsAsJson } from '@lictor/server/internal';
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag, integerFlag, stringFlag } from '../../framework/flag-types.ts';
-import { print } from '../../framework/io.ts';
-import { isRawState, openArchiveFile, readRawMeta } from '../../snapshot/load.ts';
+import { booleanFlag, formatFlag, integerFlag, stringFlag } from '../../framework/flags.ts';
+import { print, waitForReader } from '../../framework/io.ts';
+import { checkArchive, fileArgument, isRawState, openArchiveFile, readRawMeta } from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
 import { tabulate } from '../../text/columns.ts';
-import { fileArgument } from './file-argument.ts';
 
 /** The fields of meta.json that are printed. */
 type ShownMeta = Readonly<Record<'ID' | 'Size' | 'Index' | 'Term' | 'Version', string | number>>;
@@ -23,8 +22,11 @@ const COLUMN_GAP = 6;
 const COLUMN_MINIMUM = 8;
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'] as const;
 
-export const command = defineCommand({
-  synopsis: 'Show what a backup contains',
+const EXTRACTING = 'Error extracting snapshot data';
+/** The first bytes of a state tell its format. */
+const HEAD_BYTES = 64;
+
+export const inspectCommand = defineCommand({
   usage: `
 Usage: {program} snapshot inspect [options] FILE
 
@@ -38,7 +40,7 @@ Usage: {program} snapshot inspect [options] FILE
     kvdetails: booleanFlag('Show the KV entries by prefix.'),
     kvdepth: integerFlag('Use with -kvdetails: group the keys by this many parts of their path. Default: 2.', 2),
     kvfilter: stringFlag('Use with -kvdetails: show only keys that start with this prefix.', '', 'prefix'),
-    format: stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+    format: formatFlag,
   },
   run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
@@ -49,9 +51,49 @@ Usage: {program} snapshot inspect [options] FILE
       throw new CommandFailure(`Error outputting enhanced snapshot data: Unknown format: ${flags.format}`);
     }
     print(io, flags.format === 'json' ? formatJson(inspection) : formatPretty(inspection, flags.kvdetails));
-    return EXIT.ok;
   },
 });
+
+export const decodeCommand = defineCommand({
+  usage: `
+Usage: {program} snapshot decode FILE
+
+  Prints each record of a snapshot of Lictor or Consul as one line of JSON, with
+  its Type and its Data. The output contains secrets: those of all tokens, the
+  private keys of the CA, and every KV value.
+
+      $ {program} snapshot decode backup.snap
+`,
+  flags: {},
+  run: async ({ args, io }) => {
+    const file = fileArgument(args);
+    const path = resolve(io.cwd, file);
+    const printRecords = async (state: AsyncIterable<Uint8Array>, isConsul: boolean): Promise<void> => {
+      for await (const record of recordsAsJson(state, isConsul)) {
+        print(io, toLine(record));
+        await waitForReader(io);
+      }
+    };
+    const printHeader = (meta: object): void => print(io, toLine({ Data: meta, Type: 'SnapshotHeader' }));
+    if (isRawState(path)) {
+      const meta = await readRawMeta(path);
+      const head = await withErrorPrefix(EXTRACTING, () => buffer(createReadStream(path, { end: HEAD_BYTES })));
+      printHeader(meta);
+      await withErrorPrefix(EXTRACTING, () => printRecords(createReadStream(path), isConsulState(head)));
+    } else {
+      const archive = await openArchiveFile(path, file);
+      printHeader((await checkArchive(archive)).meta);
+      await withErrorPrefix(EXTRACTING, () => consumeArchive(archive(), systemClock, printRecords));
+    }
+  },
+});
+
+/** Formats a size as Consul does (`6.9KB`, `848B`, `0`): in steps of 1024, with one digit after the point unless it is 0. */
+export function formatBytes(bytes: number): string {
+  if (bytes === 0) return '0';
+  const step = Math.min(UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
+  return `${(bytes / 1024 ** step).toFixed(1).replace(/\.0$/, '')}${UNITS[step]}`;
+}
 
 async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
   if (isRawState(path)) return inspectRaw(path, breakdown);
@@ -65,7 +107,7 @@ async function inspect(path: string, file: string, breakdown: KeyBreakdown | und
 /** Inspects a server's own snapshot folder, which has an uncompressed state and a meta.json. */
 async function inspectRaw(path: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
   const meta = await readRawMeta(path);
-  const statistics = await withErrorPrefix('Error extracting snapshot data', () => readStatistics(createReadStream(path), breakdown));
+  const statistics = await withErrorPrefix(EXTRACTING, () => readStatistics(createReadStream(path), breakdown));
   return { meta: shownMeta(meta), statistics };
 }
 
@@ -105,9 +147,7 @@ function formatJson({ meta, statistics }: Inspection): string {
   return JSON.stringify(view, undefined, '   ');
 }
 
-/** Formats a size as Consul does (`6.9KB`, `848B`, `0`): in steps of 1024, with one digit after the point unless it is 0. */
-export function formatBytes(bytes: number): string {
-  if (bytes === 0) return '0';
-  const step = Math.min(UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
-  return `${(bytes / 1024 ** step).toFixed(1).replace(/\.0$/, '')}${UNITS[step]}`;
+/** Escapes the characters that Go's encoder escapes, so that the lines equal Consul's. */
+function toLine(record: object): string {
+  return JSON.stringify(record).replaceAll(/[<>&\u2028\u2029]/g, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -1,21 +1,20 @@
 import { resolve } from 'node:path';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
-import { openArchive, planRestore, StateStore } from '@lictor/server/internal';
+import { openArchive, type PlannedChanges, planRestore, type RestorePlan, StateStore } from '@lictor/server/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { booleanFlag } from '../../framework/flag-types.ts';
+import { booleanFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
-import { formatNotes, formatPlan } from '../../snapshot/format-plan.ts';
-import { type ArchiveFile, checkArchive, openArchiveFile } from '../../snapshot/load.ts';
-import { fileArgument } from './file-argument.ts';
+import { type ArchiveFile, checkArchive, fileArgument, openArchiveFile } from '../../snapshot/load.ts';
+import { tabulate } from '../../text/columns.ts';
 
 const SHOWN_NAMES = 10;
 const SYSTEM = { clock: systemClock, random: systemRandom };
 
+const COLUMN_GAP = 3;
+
 export const command = defineApiCommand({
-  synopsis: "Restores a snapshot of the servers' state",
   usage: `
 Usage: {program} snapshot restore [options] FILE
 
@@ -44,7 +43,7 @@ Usage: {program} snapshot restore [options] FILE
       const running = await withErrorPrefix('Error reading the state of the cluster', () => snapshot.save(consistencyOf(flags)));
       const plan = await withErrorPrefix('Error reading snapshot', () => planRestore(archive, running.body, SYSTEM));
       print(io, formatPlan(plan, flags.all ? Number.POSITIVE_INFINITY : SHOWN_NAMES));
-      return EXIT.ok;
+      return;
     }
     await listNotes(archive, io);
     try {
@@ -55,7 +54,6 @@ Usage: {program} snapshot restore [options] FILE
       throw error;
     }
     print(io, 'Restored snapshot');
-    return EXIT.ok;
   },
 });
 
@@ -64,4 +62,37 @@ async function listNotes(archive: ArchiveFile, io: Io): Promise<void> {
   const skip = (): Promise<never> => Promise.reject(new LictorError('cancelled', 'a state of Lictor has no notes'));
   const opened = await openArchive(archive(), { ...SYSTEM, present: () => new StateStore().reader() }, skip).catch(() => undefined);
   if (opened?.format === 'consul' && opened.imported.notes.length > 0) printError(io, formatNotes(opened.imported.notes));
+}
+
+/** Formats the numbers of a plan, and then up to `maxNames` names for each kind and action. */
+function formatPlan({ changes, notes }: RestorePlan, maxNames: number): string {
+  const affected = changes.filter(({ added, changed, removed }) => added.length + changed.length + removed.length > 0);
+  const counts = affected.map(({ title, added, changed, removed, unchanged }) =>
+    [title, added.length, changed.length, removed.length, unchanged].join('\t'),
+  );
+  const summary = tabulate(['Kind\tAdded\tChanged\tRemoved\tUnchanged', ...counts].join('\n'), COLUMN_GAP, 0);
+  return [
+    affected.length === 0 ? 'The snapshot has the same content as the cluster.' : summary,
+    ...affected.map((each) => formatNames(each, maxNames)),
+    ...(notes.length === 0 ? [] : [formatNotes(notes)]),
+    'Nothing was written.',
+  ].join('\n\n');
+}
+
+function formatNotes(notes: readonly string[]): string {
+  return ['This snapshot comes from Consul. In a Lictor cluster:', ...notes.map((note) => `  - ${note}`)].join('\n');
+}
+
+/** Names are quoted, because a key may contain anything. */
+function formatNames({ title, added, changed, removed }: PlannedChanges, maxNames: number): string {
+  const list = <Item>(sign: string, items: readonly Item[], format: (item: Item) => string): string[] => [
+    ...items.slice(0, maxNames).map((item) => `  ${sign} ${format(item)}`),
+    ...(items.length > maxNames ? [`  ${sign} and ${items.length - maxNames} more, which -all shows`] : []),
+  ];
+  return [
+    `${title}:`,
+    ...list('+', added, (name) => JSON.stringify(name)),
+    ...list('~', changed, ({ name, fields }) => `${JSON.stringify(name)} (${fields.join(', ')})`),
+    ...list('-', removed, (name) => JSON.stringify(name)),
+  ].join('\n');
 }

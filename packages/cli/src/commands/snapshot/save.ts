@@ -6,17 +6,15 @@ import { systemClock } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
+import { stringFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
-import { fileArgument } from './file-argument.ts';
+import { fileArgument } from '../../snapshot/load.ts';
 
 /** Only the owner may read a snapshot, because it contains private keys and tokens. */
 const OWNER_ONLY = 0o600;
 
 export const command = defineApiCommand({
-  synopsis: "Saves a snapshot of the servers' state",
   usage: `
 Usage: {program} snapshot save [options] FILE
 
@@ -46,7 +44,6 @@ Usage: {program} snapshot save [options] FILE
       await rm(unverified, { force: true });
     }
     print(io, `Saved and verified snapshot to index ${meta.index}`);
-    return EXIT.ok;
   },
 });
 

@@ -13,7 +13,7 @@ const OUTAGE_MS = 30_000;
 /** A busy service has skipped calls on every page, so they are added up for this long. */
 const SKIPPED_INTERVAL_MS = 5000;
 
-export interface WantedTap {
+export interface TapRequest {
   readonly destination: string;
   readonly filter: TapFilter;
   /** Gets each sentence about the state of the tap. */
@@ -23,21 +23,21 @@ export interface WantedTap {
 export type TapClient = Pick<LictorClient, 'clock'> & { readonly connect: Pick<LictorClient['connect'], 'tap'> };
 
 /** Yields the records of a tap until the signal aborts. @throws the error of the first read, of a refusal, or of a long outage */
-export async function* followTap(client: TapClient, wanted: WantedTap, signal: AbortSignal): AsyncGenerator<TapRecord> {
+export async function* followTap(client: TapClient, wanted: TapRequest, signal: AbortSignal): AsyncGenerator<TapRecord> {
   const { clock, connect } = client;
   const { destination, filter, notify } = wanted;
   let last: Answer<TapPage> | undefined;
   let readMs = 0;
   let state = '';
   let skipped = 0;
-  let skippedToldMs = Number.NEGATIVE_INFINITY;
-  const tellState = (next: string): void => {
+  let skippedReportedMs = Number.NEGATIVE_INFINITY;
+  const reportState = (next: string): void => {
     if (next !== state && next !== '') notify((state = next));
   };
-  const tellSkipped = (): void => {
+  const reportSkipped = (): void => {
     if (skipped === 0) return;
     notify(`${skipped} ${skipped === 1 ? 'call was' : 'calls were'} skipped. A narrower filter shows more of those that it selects.`);
-    [skipped, skippedToldMs] = [0, clock.monotonic()];
+    [skipped, skippedReportedMs] = [0, clock.monotonic()];
   };
   const query = {
     // The last index is sent after a failure too, and after an index that went back, because a read without one has no records.
@@ -50,7 +50,7 @@ export async function* followTap(client: TapClient, wanted: WantedTap, signal: A
     onFailure: (error: unknown) => {
       const isRefusal = error instanceof ApiError && error.status < 500 && error.status !== 429;
       if (last === undefined || isRefusal || clock.monotonic() - readMs > OUTAGE_MS) throw error;
-      tellState(`The tap is interrupted, and is tried again: ${describeError(error)}`);
+      reportState(`The tap is interrupted, and is tried again: ${describeError(error)}`);
       return RETRY_MS;
     },
   };
@@ -60,13 +60,13 @@ export async function* followTap(client: TapClient, wanted: WantedTap, signal: A
       if (last !== undefined && last.value.Since !== page.Since) notify('The tap has begun again, so calls may be missing.');
       if (last !== undefined) skipped += missedBetween(last.value, page);
       last = answer;
-      tellState(describeInstances(destination, page));
-      if (clock.monotonic() - skippedToldMs >= SKIPPED_INTERVAL_MS) tellSkipped();
+      reportState(describeInstances(destination, page));
+      if (clock.monotonic() - skippedReportedMs >= SKIPPED_INTERVAL_MS) reportSkipped();
       yield* page.Records;
       readMs = clock.monotonic();
     }
   } finally {
-    tellSkipped();
+    reportSkipped();
   }
 }
 

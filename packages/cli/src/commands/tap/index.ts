@@ -1,16 +1,15 @@
-import type { TapFilter } from '@lictor/protocol/internal';
+import { describeRule } from '@lictor/mesh/internal';
+import type { TapFilter, TapRecord } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { integerFlag, stringFlag } from '../../framework/flag-types.ts';
+import { integerFlag, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { print, printError, waitForReader } from '../../framework/io.ts';
 import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { formatFlags } from '../acl/shared/output.ts';
+import { callerName } from '../intention/shared.ts';
 import { followTap } from './follow.ts';
-import { formatRecord } from './lines.ts';
 
 export const command = defineApiCommand({
-  synopsis: 'Print the requests to a service as they happen',
   usage: `
 Usage: {program} tap [options] [SOURCE] DESTINATION
 
@@ -49,6 +48,27 @@ Usage: {program} tap [options] [SOURCE] DESTINATION
         await waitForReader(io);
       }
     });
-    return EXIT.ok;
   },
 });
+
+/** Formats a record. The columns of fixed width come first, because later lines cannot be aligned with those that are printed. */
+export function formatRecord(record: TapRecord): string {
+  const { Time, Kind, Source, SourcePeer, Node, Instance, Method, Path, Status, GrpcStatus, DurationMs, Outcome, Failed, Rule } = record;
+  const isRequest = Kind === 'request';
+  const cells = [
+    Time,
+    (Failed ? 'failed' : Outcome).padEnd('allowed'.length),
+    isRequest ? String(Status || '---') : 'tcp',
+    (Kind === 'open' ? '' : formatMs(DurationMs)).padStart('999.9ms'.length),
+    `${callerName(Source, SourcePeer)} -> ${[Instance, Node].filter(Boolean).join('@') || '?'}`,
+    isRequest ? `${Method || '?'} ${Path}` : Kind,
+  ];
+  if (GrpcStatus !== '') cells.push(`grpc-status=${GrpcStatus}`);
+  cells.push(`by ${describeRule({ Rule }, '=>')}`);
+  return printable(cells.join('  '));
+}
+
+function formatMs(ms: number): string {
+  if (ms < 999.95) return `${ms.toFixed(1)}ms`;
+  return `${(ms / 1000).toFixed(ms < 100_000 ? 1 : 0)}s`;
+}

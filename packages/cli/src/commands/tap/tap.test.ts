@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { startFakeAgent } from '../../testing/fake-agent.ts';
 import { run } from '../../testing/run.ts';
 import { followTap, type TapClient } from './follow.ts';
-import { formatRecord } from './lines.ts';
+import { formatRecord } from './index.ts';
 
 const RECORD: TapRecord = {
   Time: '2026-03-02T09:14:00.120Z',

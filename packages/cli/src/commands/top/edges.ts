@@ -1,6 +1,7 @@
 import { describeRule } from '@lictor/mesh/internal';
 import type { TrafficEdge } from '@lictor/protocol/internal';
 import { printable } from '../../text/printable.ts';
+import { callerName } from '../intention/shared.ts';
 import type { Order, View } from './view.ts';
 
 const TITLES = ['SOURCE', 'DESTINATION', 'PROTO', 'RATE/S', 'ERRORS', 'P50', 'P99', 'DENIED', 'RULE'];
@@ -21,7 +22,11 @@ const WEIGHTS: Readonly<Record<Order, (edge: TrafficEdge) => number>> = {
  */
 export function selectEdges(edges: readonly TrafficEdge[], { order, search }: View): TrafficEdge[] {
   return edges
-    .map((edge) => ({ edge, weight: WEIGHTS[order](edge), name: `${sourceOf(edge)} ${edge.Destination}`.toLowerCase() }))
+    .map((edge) => ({
+      edge,
+      weight: WEIGHTS[order](edge),
+      name: `${callerName(edge.Source, edge.SourcePeer)} ${edge.Destination}`.toLowerCase(),
+    }))
     .filter(({ name }) => name.includes(search.toLowerCase()))
     .toSorted((a, b) => b.weight - a.weight || (a.name < b.name ? -1 : Number(a.name > b.name)))
     .map(({ edge }) => edge);
@@ -31,7 +36,7 @@ export function selectEdges(edges: readonly TrafficEdge[], { order, search }: Vi
 export function formatEdges(edges: readonly TrafficEdge[], seconds: number, columns: number): string[] {
   const nameWidth = Math.max(11, Math.floor(columns / 5));
   const rows = edges.map((edge) => [
-    shorten(printable(sourceOf(edge)), nameWidth),
+    shorten(printable(callerName(edge.Source, edge.SourcePeer)), nameWidth),
     shorten(printable(edge.Destination), nameWidth),
     edge.Protocol,
     formatNumber(callsOf(edge) / seconds),
@@ -49,10 +54,6 @@ export function formatEdges(edges: readonly TrafficEdge[], seconds: number, colu
 
 export function shorten(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, width - 1).toWellFormed()}…`;
-}
-
-function sourceOf({ Source, SourcePeer }: TrafficEdge): string {
-  return SourcePeer ? `peer:${SourcePeer}/${Source}` : Source;
 }
 
 function callsOf({ Allowed, Denied, Audited }: TrafficEdge): number {

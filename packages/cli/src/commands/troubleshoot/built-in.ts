@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { parseHostPort } from '@lictor/base';
 import { canonicalHost } from '@lictor/mesh/internal';
 import type { ProxyStatus } from '@lictor/proxy/internal';
-import { type AdminProxy, examineCertificates, fault, type Finding, good, presence, REMEDIES } from './examination.ts';
+import { type AdminProxy, examineCertificates, fault, type Finding, good, presence, REMEDIES } from './diagnosis.ts';
 
 type Upstream = ProxyStatus['Upstreams'][number];
 

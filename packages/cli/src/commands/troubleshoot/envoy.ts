@@ -1,7 +1,7 @@
 import { isObject } from '@lictor/base';
 import { askAdmin } from '../proxy/admin.ts';
 import { activeClusters, type Cluster, type ConfigDump, type EnvoyUpstream, findUpstreams } from './envoy-dump.ts';
-import { type AdminProxy, type Destination, examineCertificates, type Finding, fault, good, presence, REMEDIES } from './examination.ts';
+import { type AdminProxy, type Destination, examineCertificates, type Finding, fault, good, presence, REMEDIES } from './diagnosis.ts';
 
 interface Certificate {
   readonly expiration_time?: string;

@@ -1,8 +1,7 @@
 import { connect } from 'node:net';
 import { parseHostPort, parseHostPortOr } from '@lictor/base';
 import { CommandFailure, defineCommand } from '../../framework/command.ts';
-import { EXIT } from '../../framework/exit-codes.ts';
-import { stringFlag } from '../../framework/flag-types.ts';
+import { stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
 
 /** DNS, HTTP, HTTPS, gRPC without and with TLS, LAN and WAN gossip, and the servers' RPC. */
@@ -12,7 +11,6 @@ const TIMEOUT_MS = 5000;
 const MAX_PORTS = 256;
 
 export const command = defineCommand({
-  synopsis: 'Show which TCP ports of an agent can be reached',
   usage: `
 Usage: {program} troubleshoot ports [options]
 
@@ -32,7 +30,6 @@ Usage: {program} troubleshoot ports [options]
     const attempts = parsePorts(flags.ports || DEFAULT_PORTS).map((port) => ({ port, isOpen: canConnect(host, port) }));
     for (const { port, isOpen } of attempts)
       print(io, `TCP: Port ${port} on ${host} is ${(await isOpen) ? 'open' : 'closed, unreachable, or the connection timed out'}.`);
-    return EXIT.ok;
   },
 });
 

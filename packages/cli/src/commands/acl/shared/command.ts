@@ -2,28 +2,27 @@ import { InputError } from '@lictor/protocol/internal';
 import type { LictorClient, QueryOptions } from '@lictor/sdk';
 import {
   type ApiInvocation,
-  type Command,
   type CommandDefinition,
   CommandFailure,
   defineApiCommand,
   type Invocation,
+  type Subcommand,
 } from '../../../framework/command.ts';
 import { loadTextArgument } from '../../../framework/data-source.ts';
-import { EXIT } from '../../../framework/exit-codes.ts';
-import { booleanFlag } from '../../../framework/flag-types.ts';
-import type { Flags } from '../../../framework/flags.ts';
+import { booleanFlag, type Flags } from '../../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../../framework/http-flags.ts';
 import type { Io } from '../../../framework/io.ts';
 
 /** The context with which the helpers of an ACL command call the agent. */
 export interface AclCall {
   readonly io: Io;
+  readonly args: readonly string[];
   readonly client: () => LictorClient;
   /** The options for reads. */
   readonly query: QueryOptions;
 }
 
-interface AclCommandDefinition<F extends Flags> extends Pick<CommandDefinition<F>, 'synopsis' | 'usage' | 'flags'> {
+interface AclCommandDefinition<F extends Flags> extends Pick<CommandDefinition<F>, 'usage' | 'flags'> {
   /** The number of arguments that the command accepts after its flags. Default: 0. */
   readonly maxArguments?: number;
   readonly run: (call: Invocation<F> & AclCall) => Promise<void>;
@@ -32,7 +31,7 @@ interface AclCommandDefinition<F extends Flags> extends Pick<CommandDefinition<F
 const sharedFlags = { ...serverFlags, ...tenancyFlags };
 
 /** Defines a subcommand of `acl`. It succeeds unless it throws. */
-export function defineAclCommand<const F extends Flags>({ maxArguments = 0, ...definition }: AclCommandDefinition<F>): Command {
+export function defineAclCommand<const F extends Flags>({ maxArguments = 0, ...definition }: AclCommandDefinition<F>): Subcommand {
   return defineApiCommand({
     ...definition,
     flags: { ...sharedFlags, ...definition.flags },
@@ -42,7 +41,6 @@ export function defineAclCommand<const F extends Flags>({ maxArguments = 0, ...d
       // because it may be a secret.
       if (args.length > maxArguments) throw new CommandFailure(`Too many arguments: expected ${maxArguments} got ${args.length}`);
       await definition.run({ ...(invocation as ApiInvocation<F>), query: consistencyOf(flags) });
-      return EXIT.ok;
     },
   });
 }

@@ -1,6 +1,6 @@
 import type { ApiGrants, LinkInput, NodeIdentity, ServiceIdentity } from '@lictor/sdk';
 import { CommandFailure, type Invocation } from '../../../framework/command.ts';
-import { listFlag } from '../../../framework/flag-types.ts';
+import { listFlag } from '../../../framework/flags.ts';
 import type { AclCall } from './command.ts';
 import { resolveId } from './ids.ts';
 import { loadTemplates, templateFlags } from './templates.ts';

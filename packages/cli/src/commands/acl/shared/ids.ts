@@ -1,7 +1,6 @@
 import { ANONYMOUS_ACCESSOR_ID, GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol/internal';
 import { CommandFailure, type Invocation, withErrorPrefix } from '../../../framework/command.ts';
-import { stringFlag } from '../../../framework/flag-types.ts';
-import type { Flag } from '../../../framework/flags.ts';
+import { type Flag, stringFlag } from '../../../framework/flags.ts';
 import { printError } from '../../../framework/io.ts';
 import type { AclCall } from './command.ts';
 

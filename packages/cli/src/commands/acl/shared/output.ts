@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { isObject } from '@lictor/base';
-import { stringifyJson } from '@lictor/sdk';
-import { booleanFlag, stringFlag } from '../../../framework/flag-types.ts';
-import { type Flag, FlagError } from '../../../framework/flags.ts';
+import type { AclLink } from '@lictor/protocol/internal';
+import { type ApiGrants, type ApiToken, type NodeIdentity, type ServiceIdentity, stringifyJson, type TemplatedPolicy } from '@lictor/sdk';
+import { booleanFlag, type Flag, FlagError, formatFlag } from '../../../framework/flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { sortMaps } from '../../../text/go-maps.ts';
 
@@ -11,7 +11,7 @@ import { sortMaps } from '../../../text/go-maps.ts';
  * token.
  */
 const format: Flag<string> = {
-  ...stringFlag('Set the output format: pretty or json. Default: pretty.', 'pretty'),
+  ...formatFlag,
   parse: (text) => {
     if (text !== 'pretty' && text !== 'json') throw new FlagError(`Unknown format: ${text}`);
     return text;
@@ -25,6 +25,8 @@ export type Field = readonly [label: string, value: string | number | boolean | 
 
 /** The width of the labels in most outputs, in characters. */
 const LABEL_WIDTH = 14;
+
+export type Grants = ApiGrants & Pick<ApiToken, 'Roles'>;
 
 /** Prints a result in the format that the flags select. */
 export function show<T>(
@@ -59,6 +61,39 @@ export function indented(lines: readonly string[], indent = '   '): string[] {
 /** Returns a title above the indented lines, or nothing when there are no lines. */
 export function section(title: string, lines: readonly string[], indent?: string): string[] {
   return lines.length === 0 ? [] : [`${title}:`, ...indented(lines, indent)];
+}
+
+/** Formats the policies, roles and identities of a token or a role. */
+export function grantLines({
+  Policies = [],
+  Roles = [],
+  ServiceIdentities = [],
+  NodeIdentities = [],
+  TemplatedPolicies = [],
+}: Grants): string[] {
+  const link = ({ ID, Name }: AclLink): string => `${ID} - ${Name}`;
+  return [
+    ...section('Policies', Policies.map(link)),
+    ...section('Roles', Roles.map(link)),
+    ...section('Service Identities', ServiceIdentities.map(describeServiceIdentity)),
+    ...section('Node Identities', NodeIdentities.map(describeNodeIdentity)),
+    ...section(
+      'Templated Policies',
+      TemplatedPolicies.flatMap((each) => [each.TemplateName, ...indented(templateDetails(each))]),
+    ),
+  ];
+}
+
+export function describeServiceIdentity({ ServiceName, Datacenters }: ServiceIdentity): string {
+  return `${ServiceName} (Datacenters: ${Datacenters?.join(', ') || 'all'})`;
+}
+
+export function describeNodeIdentity({ NodeName, Datacenter }: NodeIdentity): string {
+  return `${NodeName} (Datacenter: ${Datacenter})`;
+}
+
+export function templateDetails({ TemplateVariables: variables, Datacenters }: TemplatedPolicy): string[] {
+  return [...(variables?.name ? [`Name: ${variables.name}`] : []), `Datacenters: ${Datacenters?.join(', ') || 'all'}`];
 }
 
 /** Consul's command prints the types of its Go client, which spell the variable of a template `Name` where the API has `name`. */

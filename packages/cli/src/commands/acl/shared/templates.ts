@@ -3,7 +3,7 @@ import type { TemplatedPolicy, TemplateVariables } from '@lictor/sdk';
 import { CommandFailure, type Invocation } from '../../../framework/command.ts';
 import { loadTextFile } from '../../../framework/data-source.ts';
 import { decodeInput } from '../../../framework/decode-input.ts';
-import { listFlag, stringFlag } from '../../../framework/flag-types.ts';
+import { listFlag, stringFlag } from '../../../framework/flags.ts';
 import type { Io } from '../../../framework/io.ts';
 
 const { list, object, record, string } = schema;

@@ -1,8 +1,7 @@
 import { POLICY_TEMPLATES, renderTemplate } from '@lictor/mesh/internal';
 import type { AclLink } from '@lictor/protocol/internal';
 import type { ExpandedToken } from '@lictor/sdk';
-import { indented, section } from '../shared/output.ts';
-import { describeNodeIdentity, describeServiceIdentity, type Grants, templateDetails } from '../shared/render-grants.ts';
+import { describeNodeIdentity, describeServiceIdentity, type Grants, indented, section, templateDetails } from '../shared/output.ts';
 import { tokenFields } from './render.ts';
 
 const TAB = '\t';

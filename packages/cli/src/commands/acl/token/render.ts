@@ -1,7 +1,6 @@
 import type { ApiToken } from '@lictor/sdk';
 import { formatGoTime } from '../../../text/dates.ts';
-import { type Field, fieldLines, metaFields } from '../shared/output.ts';
-import { grantLines } from '../shared/render-grants.ts';
+import { type Field, fieldLines, grantLines, metaFields } from '../shared/output.ts';
 
 const LABEL_WIDTH = 18;
 

@@ -1,5 +1,4 @@
-import { booleanFlag, portFlag, stringFlag } from '../../../framework/flag-types.ts';
-import type { FlagValues } from '../../../framework/flags.ts';
+import { booleanFlag, type FlagValues, portFlag, stringFlag } from '../../../framework/flags.ts';
 import { type ClientFlagValues, tenancyFlags } from '../../../framework/http-flags.ts';
 import { gatewayFlags } from '../gateway-registration.ts';
 

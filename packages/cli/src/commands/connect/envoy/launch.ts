@@ -1,13 +1,19 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { accessSync, constants, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { promisify } from 'node:util';
+import { envoyVersionWarning } from '@lictor/protocol/internal';
 import { type RunningChild, startChild } from '../../../framework/child-process.ts';
-import { withErrorPrefix } from '../../../framework/command.ts';
-import type { Io } from '../../../framework/io.ts';
+import { CommandFailure, withErrorPrefix } from '../../../framework/command.ts';
+import { type Io, printError } from '../../../framework/io.ts';
+
+const VERSION_TIMEOUT_MS = 30_000;
+const RELEASES_URL = 'https://github.com/envoyproxy/envoy/releases';
 
 const HOT_RESTART_OPTION = /^--(?:disable-hot-restart|restart-epoch|hot-restart-version|drain-time-s|parent-shutdown-time-s)(?:[= ]|$)/;
 
@@ -16,6 +22,31 @@ export interface EnvoyLaunch {
   readonly binary: string;
   readonly bootstrap: string;
   readonly args: readonly string[];
+}
+
+/** The absolute path of Envoy. `given` is a path, a name to find in PATH, or empty. @throws CommandFailure */
+export function findEnvoyBinary(given: string, io: Pick<Io, 'env' | 'cwd'>): string {
+  const name = given || 'envoy';
+  const folders = name.includes('/') ? [io.cwd] : (io.env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder));
+  const path = folders.map((folder) => resolve(folder, name)).find(isProgram);
+  if (path !== undefined) return path;
+  const problem = `Couldn't find envoy binary: ${JSON.stringify(name)} is not an executable file`;
+  throw new CommandFailure(
+    name.includes('/') ? problem : `${problem} in $PATH. Lictor does not contain Envoy: get it from ${RELEASES_URL}`,
+  );
+}
+
+/** Warns of a version that Lictor does not know. @throws CommandFailure when the program does not run */
+export async function checkEnvoyBinary(binary: string, io: Io): Promise<void> {
+  const { stdout } = await withErrorPrefix("Couldn't get envoy version for compatibility check", () =>
+    promisify(execFile)(binary, ['--version'], { env: io.env, timeout: VERSION_TIMEOUT_MS }),
+  );
+  warnOfEnvoyVersion(/version: \w*\/(\d+\.\d+\.\d+)/.exec(stdout)?.[1] ?? 'of an unknown version', io);
+}
+
+export function warnOfEnvoyVersion(version: string, io: Io): void {
+  const warning = envoyVersionWarning(version);
+  if (warning !== undefined) printError(io, `Warning: ${warning}`);
 }
 
 /**
@@ -30,6 +61,15 @@ export async function execEnvoy(launch: EnvoyLaunch, io: Io): Promise<number> {
 /** Starts Envoy as a child that gets the signals of `io`. */
 export async function startEnvoy(launch: EnvoyLaunch, io: Io): Promise<RunningChild> {
   return startChild(await prepareCommandLine(launch), io, { shell: false, env: {} });
+}
+
+function isProgram(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 async function prepareCommandLine({ binary, bootstrap, args }: EnvoyLaunch): Promise<string[]> {

@@ -6,13 +6,11 @@ import { finished } from 'node:stream/promises';
 import { sleep } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { CommandFailure, defineCommand } from '../../../framework/command.ts';
-import { EXIT } from '../../../framework/exit-codes.ts';
 
 const READER_TIMEOUT_MS = 30_000;
 const READER_POLL_MS = 10;
 
 export const command = defineCommand({
-  synopsis: 'Hand a bootstrap to Envoy through a named pipe',
   usage: `
 Usage: {program} connect envoy pipe-bootstrap PIPE
 
@@ -28,7 +26,6 @@ Usage: {program} connect envoy pipe-bootstrap PIPE
       const bootstrap = await buffer(io.stdin);
       const signal = AbortSignal.any([io.signal, AbortSignal.timeout(READER_TIMEOUT_MS)]);
       await finished(new Socket({ fd: await openWhenRead(path, signal), readable: false, signal }).end(bootstrap));
-      return EXIT.ok;
     } finally {
       await rm(path, { force: true });
     }

@@ -1,15 +1,16 @@
-import { parseHostPort } from '@lictor/base';
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
+import { type HostPort, parseHostPort, sleep } from '@lictor/base';
+import { systemClock } from '@lictor/base/system';
 import { DEFAULT_OUTBOUND_PORT, OpaqueConfig } from '@lictor/mesh/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { startChild } from '../../../framework/child-process.ts';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
-import { EXIT } from '../../../framework/exit-codes.ts';
-import { booleanFlag, listFlag, portFlag, stringFlag } from '../../../framework/flag-types.ts';
+import { booleanFlag, listFlag, portFlag, stringFlag } from '../../../framework/flags.ts';
 import { tenancyFlags } from '../../../framework/http-flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { fetchProxy } from '../registered-proxy.ts';
 import { type Redirection, redirectionScript } from './rules.ts';
-import { waitForDataplane } from './wait.ts';
 
 type ProxyPorts = Pick<Redirection, 'inboundPort' | 'outboundPort' | 'excludedInboundPorts'>;
 
@@ -32,8 +33,12 @@ const redirectFlags = {
   ...tenancyFlags,
 } as const;
 
+/** The dataplane opens its port a moment after its start, and every pause here delays the pod. */
+const RETRY_MS = 25;
+const RETRY_LATER_MS = 500;
+const EARLY_ATTEMPTS = 200;
+
 export const command = defineApiCommand({
-  synopsis: 'Send all TCP traffic through a transparent proxy',
   usage: `
 Usage: {program} connect redirect-traffic [options]
 
@@ -75,7 +80,6 @@ Usage: {program} connect redirect-traffic [options]
     if (flags['wait-for-dataplane'] !== '') await waitFor(flags['wait-for-dataplane'], io);
     if (flags['dry-run']) io.stdout.write(script);
     else await withErrorPrefix('Error setting up traffic redirection rules', () => applyScript(script, flags.netns, io));
-    return EXIT.ok;
   },
 });
 
@@ -115,4 +119,22 @@ async function applyScript(script: string, namespace: string, io: Io): Promise<v
   const failure = await child.ended;
   if (failure !== undefined) throw new Error(`nft: ${failure}`);
   print(io, 'Successfully applied traffic redirection rules');
+}
+
+/** Resolves when the dataplane at the address says that its proxies listen. It has no time limit, and rejects when the signal aborts. */
+async function waitForDataplane(address: HostPort, signal: AbortSignal): Promise<void> {
+  for (let attempt = 1; !(await hasStarted(address, signal)); attempt++) {
+    await sleep(systemClock, attempt < EARLY_ATTEMPTS ? RETRY_MS : RETRY_LATER_MS, signal);
+  }
+}
+
+async function hasStarted(address: HostPort, signal: AbortSignal): Promise<boolean> {
+  try {
+    const request = get({ ...address, path: '/startup', agent: false, signal });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    request.on('error', () => undefined).destroy();
+    return response.statusCode === 200;
+  } catch {
+    return false;
+  }
 }

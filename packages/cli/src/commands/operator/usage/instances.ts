@@ -1,7 +1,6 @@
 import type { RpcValue } from '@lictor/protocol/internal';
-import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../../framework/command.ts';
-import { EXIT } from '../../../framework/exit-codes.ts';
-import { booleanFlag } from '../../../framework/flag-types.ts';
+import { CommandFailure, defineApiCommand, limitArguments, withErrorPrefix } from '../../../framework/command.ts';
+import { booleanFlag } from '../../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../../framework/http-flags.ts';
 import { print } from '../../../framework/io.ts';
 import { tabulate } from '../../../text/columns.ts';
@@ -13,7 +12,6 @@ type Row = readonly (string | number)[];
 const COLUMN_GAP = 6;
 
 export const command = defineApiCommand({
-  synopsis: 'Count the services, instances and nodes',
   usage: `
 Usage: {program} operator usage instances [options]
 
@@ -30,7 +28,7 @@ Usage: {program} operator usage instances [options]
     connect: booleanFlag('Show only the instances of the mesh.'),
   },
   run: async ({ flags, args, io, client }) => {
-    if (args.length > 0) throw new CommandFailure(`Too many arguments (expected 0, got ${args.length})`);
+    limitArguments(args, 0);
     if (flags.billable && flags.connect) throw new CommandFailure('Cannot specify both -billable and -connect flags');
     const isGlobal = flags['all-datacenters'];
     const options = { ...consistencyOf(flags), parameters: { global: isGlobal ? '' : undefined } };
@@ -40,7 +38,6 @@ Usage: {program} operator usage instances [options]
     const usages = sortedEntries(value.Usage).map(([datacenter, usage]) => ({ ...usage, datacenter }));
     if (!flags.connect) print(io, `${formatBillable(usages, isGlobal)}\n\n\nNodes\n${formatNodes(usages)}\n\n`);
     if (!flags.billable) print(io, `Connect Services\n${formatConnect(usages, isGlobal)}`);
-    return EXIT.ok;
   },
 });
 

@@ -82,7 +82,7 @@ export class Handover {
       });
       this.#logger.info('handover: starting a successor', { pid: successor.pid });
       await successor.ready;
-      await this.#giveWayTo(successor);
+      await this.#handOverTo(successor);
     } catch (error) {
       successor?.dismiss();
       this.#logger.error('handover failed: this process goes on serving', { error: messageOf(error) });
@@ -91,7 +91,7 @@ export class Handover {
     }
   }
 
-  async #giveWayTo(successor: Successor): Promise<void> {
+  async #handOverTo(successor: Successor): Promise<void> {
     const { pid = 0 } = successor;
     try {
       await this.#announce(pid);
