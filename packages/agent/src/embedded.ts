@@ -1,7 +1,7 @@
 import { joinHostPort } from '@lictor/base';
-import { LogHub } from '@lictor/client-agent/internal';
 import { type FetchedLayer, NOTHING_REQUESTED, type RuntimeConfig, systemLoadEnvironment } from '@lictor/config/internal';
 import type { CaProviderFactory } from '@lictor/pki/internal';
+import { LogHub } from '@lictor/telemetry';
 import { loadAgentConfig } from './load-config.ts';
 import { startProcessAgent } from './process-agent.ts';
 import type { ServerTiming } from './role/role.ts';

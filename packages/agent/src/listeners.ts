@@ -1,8 +1,9 @@
 import { type ApiDeps, type DnsDeps, ListenerThreads, SharedDns, startGrpcApi, startHttpApi } from '@lictor/api/internal';
 import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
-import { type Agent, ApiAuditLog, type LogHub, type MetricsRegistry } from '@lictor/client-agent/internal';
+import { type Agent, ApiAuditLog } from '@lictor/client-agent/internal';
 import { API_VERSION } from '@lictor/protocol/internal';
+import type { LogHub, MetricsRegistry } from '@lictor/telemetry';
 import type { Gossip } from './gossip/index.ts';
 import type { NodeRole } from './role/role.ts';
 import { collectStats } from './role/stats.ts';
@@ -46,7 +47,11 @@ export async function startListeners(parts: ServedParts, deps: ListenerDeps, thr
 function startAudit(agent: Agent, { onStop, logger, ...deps }: ListenerDeps): ApiAuditLog | undefined {
   const config = agent.config();
   if (config.auditSinks === undefined) return undefined;
-  const audit = new ApiAuditLog(config, { ...deps, logger: logger.named('audit'), rights: config.aclEnabled ? agent.rights : undefined });
+  const audit = new ApiAuditLog(config, {
+    ...deps,
+    logger: logger.named('audit'),
+    permissions: config.aclEnabled ? agent.permissions : undefined,
+  });
   onStop(() => audit.close());
   return audit;
 }

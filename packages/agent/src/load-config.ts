@@ -9,13 +9,16 @@ import {
   resolveNodeId,
   type RuntimeConfig,
   systemLoadEnvironment,
+  type TlsConfig,
 } from '@lictor/config/internal';
 import { InputError, LictorError } from '@lictor/protocol/internal';
 import { checkKeyrings } from './gossip/keyrings.ts';
 import { ownFolderOf, takeOver } from './takeover.ts';
 
+type StartConfig = Pick<RuntimeConfig, 'pidFile' | 'nodeId' | 'dataDir' | 'gossip'>;
+
 /** The environment in which `agent` and `validate` load a configuration, so that both refuse the same ones. */
-export const agentEnvironment: LoadEnvironment = { ...systemLoadEnvironment, checkStart };
+export const agentEnvironment: LoadEnvironment<TlsConfig & StartConfig> = { ...systemLoadEnvironment, checkStart };
 
 /**
  * Loads the configuration with the node's id, which the first start of an agent creates. A reload keeps the id of the running agent.
@@ -26,7 +29,7 @@ export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironme
   const config = loadConfig(request, environment);
   const dataDir = config.dataDir === null ? null : ownFolderOf(config.dataDir);
   const notes = config.dataDir !== null && runningNodeId === undefined ? takeOver(config.dataDir) : [];
-  const ofHost = config.usesHostNodeId === true ? deriveHostNodeId() : undefined;
+  const ofHost = config.usesHostNodeId ? deriveHostNodeId() : undefined;
   const nodeId = runningNodeId ?? resolveNodeId(config.nodeId, dataDir, systemRandom, ofHost);
   return Object.freeze({ ...config, dataDir, nodeId, warnings: Object.freeze([...config.warnings, ...notes]) });
 }
@@ -34,7 +37,7 @@ export function loadAgentConfig(request: LoadRequest, environment: LoadEnvironme
 /**
  * Refuses an unusable PID file, node ID or keyring during the load, when the error can still name the file and line. @throws InputError
  */
-function checkStart(config: RuntimeConfig): void {
+function checkStart(config: StartConfig): void {
   if (config.pidFile !== '' && statSync(config.pidFile, { throwIfNoEntry: false })?.isDirectory() === true) {
     throw new InputError(`pid_file ${JSON.stringify(config.pidFile)} is a directory`, { key: 'pid_file' });
   }

@@ -1,9 +1,10 @@
 import { type Logger, messageOf } from '@lictor/base';
 import { systemRandom, type Threads } from '@lictor/base/system';
-import { type Agent, createAgent, formatInterval, type LogHub, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
+import { type Agent, createAgent, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
 import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
 import type { CaProviderFactory } from '@lictor/pki/internal';
 import { API_VERSION, LictorError } from '@lictor/protocol/internal';
+import { formatInterval, type LogHub } from '@lictor/telemetry';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
 import { measureDisk } from './doctor/disk-usage.ts';
 import { startSurveys } from './doctor/index.ts';
@@ -30,19 +31,19 @@ export interface ProcessAgent {
   stop(): Promise<void>;
 }
 
-export interface ProcessAgentOptions {
+export interface ProcessAgentOptions<Config = RuntimeConfig> {
   /** The configuration of the agent's files and flags, from `loadAgentConfig`. */
-  readonly config: RuntimeConfig;
+  readonly config: Config;
   /** The log that `/v1/agent/monitor` streams. A reload sets its level. */
   readonly logs: LogHub;
   /** The logger for the agent's own lines, usually `logs.logger('agent')`. */
   readonly logger: Logger;
   /** Loads files and flags again. It must pass its argument on as `fetched` of the `LoadRequest`. @throws InputError */
-  readonly loadConfig: (fetched?: FetchedLayer) => RuntimeConfig;
+  readonly loadConfig: (fetched?: FetchedLayer) => Config;
   /** Is called after each reload with the configuration that is now in force. */
-  readonly onReload: (config: RuntimeConfig) => void;
+  readonly onReload: (config: Config) => void;
   /** Supplies settings, such as the gossip key, before gossip starts. It needs a `data_dir`. Default: files and flags are all there is. */
-  readonly settingsSource?: SettingsSource | undefined;
+  readonly settingsSource?: SettingsSource<Config> | undefined;
   /** Overrides the timing that the configuration gives a server. Default: that of `performance.raft_multiplier`. */
   readonly serverTiming?: ServerTiming;
   /**

@@ -1,8 +1,7 @@
 import '@lictor/protocol/internal/check-node';
 
-export type { TokenRights } from './contracts/acl.ts';
+export type { TokenPermissions as TokenRights } from './contracts/acl.ts';
 export type {
-  AgentLifecycle,
   AgentMember,
   HttpsIdentity,
   LogStream,
@@ -28,10 +27,10 @@ export type {
 export type { CheckUpdateStatus, EffectiveService, LocalChecks, LocalServices, RegisterOptions } from './contracts/local.ts';
 export type { AgentPool, AgentPools, PoolCoordinate, PoolEvent, PoolJoin, PoolMember } from './contracts/pool.ts';
 export type { TrafficMeters } from './contracts/traffic.ts';
-export { createDnsHandler, type DnsDeps, type DnsHandler } from './dns/handler.ts';
+export type { DnsHandler } from './dns/handler.ts';
 export { DnsServer, type DnsServerDeps } from './dns/server.ts';
 export type { GrpcPorts } from './grpc/ports.ts';
-export type { GrpcApiDeps } from './grpc-api/deps.ts';
-export { startGrpcApi } from './grpc-api/index.ts';
-export type { AgentStats, ApiDeps, BuildInfo } from './http/deps.ts';
-export { type HttpApi, startHttpApi } from './http/server.ts';
+export type { AgentStats, BuildInfo } from './http/deps.ts';
+export type { HttpApi } from './http/server.ts';
+export type { AgentLifecycle, ApiDeps, DnsDeps, GrpcApiDeps } from './released.ts';
+export { createDnsHandler, startGrpcApi, startHttpApi } from './released.ts';

@@ -1,11 +1,5 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export type { TokenRights } from './contracts/acl.ts';
-export * from './contracts/agent.ts';
-export type { ApiAudit, AuditedCall, AuditedResult, AuditEntry } from './contracts/audit.ts';
-export * from './contracts/cache.ts';
-export type { CheckUpdateStatus, EffectiveService, LocalChecks, LocalServices, RegisterOptions } from './contracts/local.ts';
-export type { AgentPool, AgentPools, PoolCoordinate, PoolEvent, PoolJoin, PoolMember } from './contracts/pool.ts';
-export type { TrafficMeters } from './contracts/traffic.ts';
+export type * from './contracts/index.ts';
 export { createDnsHandler, type DnsDeps, type DnsHandler } from './dns/handler.ts';
 export { DnsServer } from './dns/server.ts';
 export { createSplitDnsHandler } from './dns/split.ts';
@@ -17,4 +11,5 @@ export type { SniService } from './grpc/tls-port.ts';
 export type { AgentStats, ApiDeps } from './http/deps.ts';
 export { startHttpApi } from './http/server.ts';
 export { runListenerThread } from './listener-thread.ts';
+export type { AgentLifecycle as ReleasedLifecycle } from './released.ts';
 export { ListenerThreads } from './threads/listener-threads.ts';

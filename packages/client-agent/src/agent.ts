@@ -9,7 +9,7 @@ import type {
   Membership,
   ProxySnapshots,
   ProxyStreams,
-  TokenRights,
+  TokenPermissions,
   TrafficMeters,
   UserEvents,
 } from '@lictor/api/internal';
@@ -34,7 +34,7 @@ import { startJobProgram } from './remote-exec/program.ts';
 import { RemoteExec } from './remote-exec/remote-exec.ts';
 import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
 
-export interface AgentDeps {
+export interface AgentDeps<Config = RuntimeConfig> {
   /** Carries calls to the servers: to one in the same process, or over the network. */
   readonly server: ServerRpc;
   /** The source of time and timers, usually `systemClock`. */
@@ -48,11 +48,11 @@ export interface AgentDeps {
   /** The version in node metadata and member tags, such as `1.21.0`. */
   readonly version: string;
   /** Loads the configuration from flags and files again. @throws InputError */
-  readonly loadConfig: () => RuntimeConfig;
+  readonly loadConfig: () => Config;
   /** Is called when a reload begins, with a promise that settles when it ends. Default: none. */
   readonly onReloading?: (ended: Promise<void>) => void;
   /** Is called after a reload with the configuration in force, so that the caller can apply its own parts of it. Default: none. */
-  readonly onReload?: (config: RuntimeConfig) => void | Promise<void>;
+  readonly onReload?: (config: Config) => void | Promise<void>;
   /** The contents of the TLS files. When absent, they are read from the files of the configuration. */
   readonly tls?: AgentTls;
   /** The agent's own tokens, for a caller that needs them before the agent exists. Default: those of `openAgentTokens`. */
@@ -69,9 +69,6 @@ export interface AgentDeps {
   readonly onLeave?: () => void;
 }
 
-/** @deprecated Use `AgentDeps`. */
-export type AgentPorts = AgentDeps;
-
 /** One agent: its services, checks, cache and anti-entropy. The HTTP API and DNS are built on these members. */
 export interface Agent {
   readonly services: LocalServices;
@@ -85,17 +82,17 @@ export interface Agent {
   readonly lifecycle: AgentLifecycle;
   readonly tokens: AgentTokenStore;
   /** Resolves the tokens of callers to their permissions. Undefined while ACLs are disabled. */
-  readonly rights?: TokenRights | undefined;
+  readonly permissions: TokenPermissions | undefined;
   /** The certificates and CAs in force; a reload can change them. */
   readonly tls: AgentTlsStore;
   /** The configuration in force; a reload can change it. */
   config(): RuntimeConfig;
   /** The token with which the agent writes a local service to the catalog. Undefined for an unknown ID. */
-  registrationToken?(serviceId: string): Secret | undefined;
+  registrationToken(serviceId: string): Secret | undefined;
   /** Resolves when all registrations so far are in the catalog, or when writing them has failed for now. */
   synced(): Promise<void>;
   /** How the last sync with the catalog has ended. Undefined before that of the first. */
-  lastSync?(): SyncOutcome | undefined;
+  lastSync(): SyncOutcome | undefined;
   /** Counters for /v1/agent/self and `info`. */
   stats(): { readonly check_monitors: string; readonly check_ttls: string; readonly checks: string; readonly services: string };
   /**
@@ -149,7 +146,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     pools,
   });
   const remoteExec = new RemoteExec({
-    isEnabled: initial.enableRemoteExec === true,
+    isEnabled: initial.enableRemoteExec,
     nodeName: initial.nodeName,
     server,
     clock,
@@ -228,7 +225,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     membership,
     lifecycle,
     tokens,
-    rights: permissions,
+    permissions,
     tls,
     config,
     registrationToken: (serviceId) => {

@@ -1,3 +1,7 @@
+import { acceptingReleasedConfig } from '@lictor/config/internal';
+import { memberTags as tagsOfMember } from './membership/member-tags.ts';
+import { startMetrics as startAgentMetrics } from './telemetry/runtime.ts';
+
 // This package has released these names, which now belong to other packages.
 export {
   /** @deprecated Use `AgentStats` of `@lictor/api`. */
@@ -85,9 +89,9 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   listSystemInterfaces,
   /** @deprecated Only Lictor's own packages need this. */
-  type Option,
+  type ReleasedOption as Option,
   /** @deprecated Only Lictor's own packages need this. */
-  OPTIONS_BY_FLAG,
+  RELEASED_OPTIONS_BY_FLAG as OPTIONS_BY_FLAG,
 } from '@lictor/config/internal';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -95,8 +99,8 @@ export {
 } from '@lictor/base/system';
 export type {
   /** @deprecated Use `AgentDeps`. */
-  AgentPorts,
-} from './agent.ts';
+  AgentDeps as AgentPorts,
+} from './released.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   AutoEncrypt,
@@ -105,7 +109,7 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   type AutoEncryptOptions,
   /** @deprecated Use `AutoEncryptDeps`. */
-  type AutoEncryptPorts,
+  type AutoEncryptDeps as AutoEncryptPorts,
   /** @deprecated Only Lictor's own packages need this. */
   enrollAddresses,
   /** @deprecated Only Lictor's own packages need this. */
@@ -131,8 +135,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   memberName,
   /** @deprecated Only Lictor's own packages need this. */
-  memberTags,
-  /** @deprecated Only Lictor's own packages need this. */
   retryJoin,
   /** @deprecated Only Lictor's own packages need this. */
   toApiCoordinate,
@@ -149,11 +151,15 @@ export {
 } from './servers/index.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
-  type AgentMetrics,
-  /** @deprecated Only Lictor's own packages need this. */
   createLogHub,
   /** @deprecated Only Lictor's own packages need this. */
   createStreamWriter,
+} from './telemetry/log-output.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
+  type AgentMetrics,
+} from './telemetry/runtime.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   formatInterval,
   /** @deprecated Only Lictor's own packages need this. */
@@ -162,6 +168,9 @@ export {
   type MetricsSink,
   /** @deprecated Only Lictor's own packages need this. */
   openStatsdSink,
-  /** @deprecated Only Lictor's own packages need this. */
-  startMetrics,
-} from './telemetry/index.ts';
+} from '@lictor/telemetry';
+
+/** @deprecated Only Lictor's own packages need this. */
+export const memberTags = acceptingReleasedConfig(tagsOfMember);
+/** @deprecated Only Lictor's own packages need this. */
+export const startMetrics = acceptingReleasedConfig(startAgentMetrics);

@@ -35,6 +35,6 @@ export type {
   UserEvents,
   WatchOptions,
 } from '@lictor/api';
-export { type Agent, type AgentDeps, createAgent } from './agent.ts';
-export { LogHub, type LogHubOptions, type LogWriter } from './telemetry/log-hub.ts';
+export { type Agent, type AgentDeps, createAgent } from './released.ts';
+export { LogHub, type LogHubOptions, type LogWriter } from '@lictor/telemetry';
 export * from './deprecated.ts';

@@ -8,6 +8,10 @@ export { CONSUL_FILE_NAME, CONSUL_FOLDERS, type ConsulFile, parseConsulFiles } f
 export { openAgentTokens } from './local/index.ts';
 export { replaceStoredRows } from './local/persistence.ts';
 export { findServers, joinTargets, memberName, memberTags, retryJoin, toApiCoordinate } from './membership/index.ts';
+export { type Agent as ReleasedAgent, toReleasedAgent } from './released.ts';
 export { type KnownServer, ServerList, ServerRouter, type ServerSource } from './servers/index.ts';
-export * from './telemetry/index.ts';
-export { LogHub, type LogHubOptions } from './telemetry/log-hub.ts';
+export { ApiAuditLog } from './telemetry/audit-log.ts';
+export { LogFileNames } from './telemetry/log-file-names.ts';
+export { createLogHub, createStreamWriter } from './telemetry/log-output.ts';
+export { startMetrics } from './telemetry/runtime.ts';
+export { LogHub, type LogHubOptions } from '@lictor/telemetry';

@@ -2,7 +2,7 @@
 import '@lictor/protocol/internal/check-node';
 
 export { InputError as ConfigError } from '@lictor/protocol/internal';
-export { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from './load.ts';
+export { type LoadRequest, NOTHING_REQUESTED } from './load.ts';
 export { resolveNodeId } from './node-id.ts';
 export type {
   AclOptions,
@@ -13,11 +13,10 @@ export type {
   JoinConfig,
   ListenAddress,
   MetricsProxyConfig,
-  RuntimeConfig,
-  ServerSettings,
   TlsSettings,
-} from './runtime-config.ts';
-export type { S3SnapshotStorage, SnapshotsConfig } from './snapshots-config.ts';
+} from './built-config.ts';
+export { loadConfig, type LoadEnvironment, type RuntimeConfig, type ServerSettings } from './released.ts';
+export type { S3SnapshotStorage, SnapshotsConfig } from './built-config.ts';
 export type { FetchedLayer } from './source/fetched.ts';
 export type { FlagValues } from './source/flags.ts';
 export { systemLoadEnvironment } from './system.ts';

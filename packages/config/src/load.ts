@@ -39,17 +39,18 @@ export interface LoadRequest {
 
 export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [], configFormat: '', hclFragments: [], flags: new Map() };
 
-export interface LoadEnvironment extends Omit<BuildEnvironment, 'isDevMode'> {
+/** `Config` is the part of the configuration that the checks read. */
+export interface LoadEnvironment<Config = RuntimeConfig> extends Omit<BuildEnvironment, 'isDevMode'> {
   /** Reads the configuration files. */
   readonly files: ConfigFiles;
   /** The names of the CA providers that the program passes to its agent, which `connect.ca_provider` may then select. Default: none. */
   readonly caProviderNames?: readonly string[];
   /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws InputError */
-  readonly checkTls?: (config: RuntimeConfig, context: TlsCheckContext) => readonly string[];
+  readonly checkTls?: (config: Config, context: TlsCheckContext) => readonly string[];
   /** Checks parts of the configuration that another package interprets, such as watches. Default: no check. @returns the warnings */
-  readonly inspect?: (config: RuntimeConfig, placeOf: (block: object) => InputPlace | undefined) => readonly string[];
+  readonly inspect?: (config: Config, placeOf: (block: object) => InputPlace | undefined) => readonly string[];
   /** Checks what an agent needs to start in addition to a valid configuration. @throws InputError */
-  readonly checkStart?: (config: RuntimeConfig) => void;
+  readonly checkStart?: (config: Config) => void;
 }
 
 /**

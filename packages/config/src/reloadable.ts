@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TlsFiles } from '@lictor/pki/tls';
-import { ALL_OPTIONS, type ConfigField, type Option } from './options/index.ts';
-import type { OptionSources, RuntimeConfig } from './runtime-config.ts';
+import type { OptionSources } from './built-config.ts';
+import { ALL_OPTIONS, type Option } from './options/index.ts';
+import { fieldOf, type RuntimeConfig, withValueAt } from './runtime-config.ts';
 import { IMPLIED_OPTIONS } from './source/index.ts';
 
 const OPTIONS: readonly Option[] = ALL_OPTIONS;
@@ -15,7 +16,7 @@ const EFFECTIVE_OPTIONS = OPTIONS.filter(({ key, status = 'active' }) => status 
 
 /** The running configuration with those fields of the loaded one that options declare in `reloads`. */
 export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): RuntimeConfig {
-  let merged: RuntimeConfig = { ...running, warnings: loaded.warnings };
+  let merged: RuntimeConfig = Object.freeze({ ...running, warnings: loaded.warnings });
   for (const field of RELOADED_FIELDS) merged = withValueAt(merged, field.split('.'), fieldOf(loaded, field));
   // A reload turns TLS between agents neither on nor off, because all other agents would have to change at the same moment.
   if (hasSameKindsOfFiles(running.internalRpcTls, loaded.internalRpcTls)) return merged;
@@ -66,14 +67,4 @@ function hasSameKindsOfFiles(running: TlsFiles, loaded: TlsFiles): boolean {
   const hasCa = ({ caFile, caPath }: TlsFiles): boolean => caFile !== '' || caPath !== '';
   const hasCertificate = ({ certFile, keyFile }: TlsFiles): boolean => certFile !== '' && keyFile !== '';
   return hasCa(running) === hasCa(loaded) && hasCertificate(running) === hasCertificate(loaded);
-}
-
-function fieldOf(config: RuntimeConfig, field: ConfigField): unknown {
-  return field.split('.').reduce<unknown>((parent, name) => Reflect.get(parent as object, name), config);
-}
-
-/** A frozen copy of `parent` with another value at `path`. */
-function withValueAt<T extends object>(parent: T, [name = '', ...rest]: readonly string[], value: unknown): T {
-  const child = rest.length === 0 ? value : withValueAt(Reflect.get(parent, name) as object, rest, value);
-  return Object.freeze({ ...parent, [name]: child });
 }

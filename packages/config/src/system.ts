@@ -5,7 +5,7 @@ import { decodeInputText } from '@lictor/protocol/internal';
 import { ConfigFileError, type ConfigFiles } from './files.ts';
 import type { LoadEnvironment } from './load.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
-import { checkAgentTls } from './tls/load.ts';
+import { checkAgentTls, type TlsConfig } from './tls/load.ts';
 
 const GO_TEXT: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
@@ -15,7 +15,7 @@ const GO_TEXT: Readonly<Record<string, string>> = {
 };
 
 /** Loads from this machine's files and network interfaces. */
-export const systemLoadEnvironment: LoadEnvironment = {
+export const systemLoadEnvironment: LoadEnvironment<TlsConfig> = {
   get hostname() {
     return hostname();
   },

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { LogHub, MetricsRegistry } from '@lictor/client-agent/internal';
 import { LictorError } from '@lictor/protocol/internal';
+import { LogHub, MetricsRegistry } from '@lictor/telemetry';
 import type { BootstrapOptions } from '@lictor/xds/internal';
 import type { DataplaneDeps, Proxies } from './deps.ts';
 import { startDnsProxy } from './dns.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { TlsOptions } from 'node:tls';
 import { messageOf, type Timer } from '@lictor/base';
-import { type MetricsRegistry, type MetricsSink, openStatsdSink } from '@lictor/client-agent/internal';
+import { type MetricsRegistry, type MetricsSink, openStatsdSink } from '@lictor/telemetry';
 import { type BootstrapOptions, statsdServersOf } from '@lictor/xds/internal';
 import type { DataplaneDeps } from './deps.ts';
 import { readPage } from './pages.ts';

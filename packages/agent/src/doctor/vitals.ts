@@ -35,7 +35,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
   };
   return shareCalls(async () => {
     const { dataDir, server, snapshots } = agent.config();
-    const { error = '', deniedWrites = 0 } = agent.lastSync?.() ?? {};
+    const { error = '', deniedWrites = 0 } = agent.lastSync() ?? {};
     const ofServer = serverVitals?.();
     return {
       version: LICTOR_VERSION,

@@ -9,6 +9,8 @@ import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
 
 // This file loads and stores the encryption keys of the gossip pools, and lets operators change them.
 
+type KeyringConfig = Pick<RuntimeConfig, 'dataDir' | 'gossip'>;
+
 export interface PoolKeys {
   /** The first key encrypts. Without keys gossip is plain text. */
   readonly keys: readonly Secret[];
@@ -19,7 +21,7 @@ export interface PoolKeys {
 /**
  * Whether gossip is encrypted, by `encrypt` or by a keyring file. The file is not read here: the pool reports an unusable one at its start.
  */
-export function isGossipEncrypted({ dataDir, gossip }: RuntimeConfig): boolean {
+export function isGossipEncrypted({ dataDir, gossip }: KeyringConfig): boolean {
   if (!gossip.encryptKey.isEmpty) return true;
   return !gossip.keepsKeysInMemory && dataDir !== null && existsSync(keyringPath(dataDir, 'local'));
 }
@@ -28,7 +30,7 @@ export function isGossipEncrypted({ dataDir, gossip }: RuntimeConfig): boolean {
  * Loads the keys of a pool from its keyring file, which follows key rotations. Without a file, `encrypt` gives the first key.
  * @throws LictorError
  */
-export function loadPoolKeys({ dataDir, gossip }: RuntimeConfig, pool: 'local' | 'remote', logger: Logger): PoolKeys {
+export function loadPoolKeys({ dataDir, gossip }: KeyringConfig, pool: 'local' | 'remote', logger: Logger): PoolKeys {
   const { encryptKey, keepsKeysInMemory } = gossip;
   const configured = encryptKey.isEmpty ? [] : [encryptKey];
   if (keepsKeysInMemory || dataDir === null) return { keys: configured, onKeysChanged: () => undefined };
@@ -46,7 +48,7 @@ export function loadPoolKeys({ dataDir, gossip }: RuntimeConfig, pool: 'local' |
 }
 
 /** Reads the keyring files that the pools will need. @throws LictorError for one that cannot be used */
-export function checkKeyrings({ dataDir, gossip }: RuntimeConfig): void {
+export function checkKeyrings({ dataDir, gossip }: KeyringConfig): void {
   if (gossip.keepsKeysInMemory || dataDir === null) return;
   for (const pool of gossip.wan === null ? (['local'] as const) : (['local', 'remote'] as const)) {
     new KeyringFile(keyringPath(dataDir, pool)).read();

@@ -23,7 +23,7 @@ function bundledProviders(settings: CaProviderSettings, deps: CaProviderDeps): R
     random,
     logger: logger.named('connect.ca.vault'),
     environment: process.env,
-    credentialFiles: { caConfig: settings.caConfig, folders: settings.caCredentialDirs ?? [] },
+    credentialFiles: { caConfig: settings.caConfig, folders: settings.caCredentialDirs },
     signStsRequest: async (params, headers) => (await import('./vault-aws-login.ts')).signStsRequest(params, headers),
   });
   return new Map([

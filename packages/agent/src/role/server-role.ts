@@ -59,7 +59,7 @@ export function createServerRole(
     reload: (next, material) => {
       server.reloadTls(material);
       server.setSnapshotLimits(next.serverSettings);
-      if (next.serverSettings.requestLimits !== undefined) server.setRequestLimits?.(next.serverSettings.requestLimits);
+      server.setRequestLimits?.(next.serverSettings.requestLimits);
     },
     onServersFound: (listener) => server.consensus.onLeaderChange(listener),
     stats: () => serverStats(config, server, countDatacenters(datacenters)),

@@ -9,11 +9,11 @@ export interface FetchedSettings {
 }
 
 /** Supplies an agent with settings at its first start, before the agent reads its TLS files and tokens and starts gossip. */
-export interface SettingsSource {
+export interface SettingsSource<Config = RuntimeConfig> {
   /**
    * Makes one attempt to get the settings. After a rejection or an invalid answer the agent logs the error's message and calls again.
    * @param config the configuration of the agent's own files and flags
    * @param signal aborts after 30 s, and when the start is cancelled
    */
-  fetchSettings(config: RuntimeConfig, signal: AbortSignal): Promise<FetchedSettings>;
+  fetchSettings(config: Config, signal: AbortSignal): Promise<FetchedSettings>;
 }

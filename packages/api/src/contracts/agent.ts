@@ -49,7 +49,7 @@ export interface AgentLifecycle {
   /** Loads the configuration again. With an invalid file nothing changes, and the error names file, line and key. */
   reload(): Promise<void>;
   /** The keys of the configuration files whose changes the last successful reload has ignored, because they need a restart. */
-  ignoredKeys?(): readonly string[];
+  ignoredKeys(): readonly string[];
   /** Leaves the cluster gracefully, then ends the process. */
   leave(): Promise<void>;
 }

@@ -5,10 +5,10 @@ import type { GrpcApiDeps } from './deps.ts';
 import { requireToken, unary, watching } from './methods.ts';
 
 /** Serves CA roots and signs leaves for proxies that make their own keys. */
-export function connectCaService({ server, cache, rights }: GrpcApiDeps): GrpcService {
+export function connectCaService({ server, cache, permissions }: GrpcApiDeps): GrpcService {
   return {
     WatchRoots: watching('hashicorp.consul.connectca.WatchRoots', async (_request, call, send) => {
-      await requireToken(call, rights);
+      await requireToken(call, permissions);
       let sent: CaRoots | undefined;
       // Roots are the same for every token, so all calls share one entry.
       cache.watch('ConnectCA.Roots', {}, { token: NO_TOKEN, signal: call.signal }, async ({ value, error }) => {

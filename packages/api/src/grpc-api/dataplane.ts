@@ -13,10 +13,10 @@ const FEATURES = [
 ] as const;
 
 /** Tells a dataplane the server's features, and the parameters for Envoy's bootstrap. */
-export function dataplaneService({ server, rights, config }: GrpcApiDeps): GrpcService {
+export function dataplaneService({ server, permissions, config }: GrpcApiDeps): GrpcService {
   return {
     GetSupportedDataplaneFeatures: unary('hashicorp.consul.dataplane.GetSupportedDataplaneFeatures', async (_request, call) => {
-      await requireToken(call, rights);
+      await requireToken(call, permissions);
       return { supported_dataplane_features: FEATURES };
     }),
     GetEnvoyBootstrapParams: unary('hashicorp.consul.dataplane.GetEnvoyBootstrapParams', async (request, { token, signal }) => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Authorizer } from '@lictor/mesh/internal';
 import { ANONYMOUS_ACCESSOR_ID, LictorError } from '@lictor/protocol/internal';
 import { decodeUntrusted, encodeMessage, type MessagePair, type ProtoMessage } from '@lictor/xds/internal';
-import type { TokenRights } from '../contracts/index.ts';
+import type { TokenPermissions } from '../contracts/index.ts';
 import { requireDuringCall } from '../grpc/authorize.ts';
 import { forEachMessage, type GrpcCall, type GrpcMethod } from '../grpc/call.ts';
 import { UnauthenticatedError } from '../grpc/status.ts';
@@ -51,10 +51,10 @@ export function conversing<Pair extends MessagePair>(pair: Pair, answer: (reques
  */
 export function requireToken(
   call: GrpcCall,
-  rights: TokenRights | undefined,
+  permissions: TokenPermissions | undefined,
   onPermissions?: (authorizer: Authorizer) => void,
 ): Promise<void> {
-  return requireDuringCall(call, rights, (authorizer) => {
+  return requireDuringCall(call, permissions, (authorizer) => {
     if (authorizer.accessorId === ANONYMOUS_ACCESSOR_ID) throw new UnauthenticatedError('this method needs a token in x-consul-token');
     onPermissions?.(authorizer);
   });

@@ -47,7 +47,7 @@ export function proxyService(deps: Deps): GrpcService {
   };
 }
 
-async function watchProxies(call: GrpcCall, { rights, cache, slices }: Deps): Promise<void> {
+async function watchProxies(call: GrpcCall, { permissions, cache, slices }: Deps): Promise<void> {
   const { Node: node, ProxyID, Meta } = readRequest('WatchProxies', call);
   const pairs = Object.entries(Meta).map(([key, value]) => filterText`Meta[${key}] == ${value}`);
   if (node === '' || (ProxyID === '' && pairs.length === 0))
@@ -62,7 +62,7 @@ async function watchProxies(call: GrpcCall, { rights, cache, slices }: Deps): Pr
     const text = JSON.stringify({ Proxies } satisfies ProxyServiceResponses['WatchProxies']);
     if (text !== sent) await call.send(Buffer.from((sent = text)));
   });
-  await requireToken(call, rights, (current) => {
+  await requireToken(call, permissions, (current) => {
     authorizer = current;
     sendChange();
   });
@@ -123,10 +123,10 @@ async function lookUpInstance(call: GrpcCall, { server }: Deps): Promise<void> {
   await respond(call, { Services } satisfies ProxyServiceResponses['LookUpInstance']);
 }
 
-async function reportTraffic(call: GrpcCall, { rights, traffic }: Deps): Promise<void> {
+async function reportTraffic(call: GrpcCall, { permissions, traffic }: Deps): Promise<void> {
   const report = readRequest('ReportTraffic', call, MAX_REPORT_BYTES);
   validateTrafficReport(report);
-  await requireDuringCall(call, rights, (authorizer) => authorizeReport(authorizer, report));
+  await requireDuringCall(call, permissions, (authorizer) => authorizeReport(authorizer, report));
   const meter = traffic.meterOf(call.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This server takes no more traffic reports for now');
   meter.add(report);

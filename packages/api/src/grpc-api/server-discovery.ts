@@ -8,14 +8,14 @@ import { requireToken, watching } from './methods.ts';
 
 /** Streams the live servers to dataplanes. The order is random, because a dataplane connects to the first one. */
 export function serverDiscoveryService(
-  { rights, random }: GrpcApiDeps,
+  { permissions, random }: GrpcApiDeps,
   live: LiveServers,
   slices: SliceQueue,
   leaderGuard?: LeaderGuard,
 ): GrpcService {
   return {
     WatchServers: watching('hashicorp.consul.serverdiscovery.WatchServers', async ({ wan }, call, send) => {
-      await requireToken(call, rights);
+      await requireToken(call, permissions);
       leaderGuard?.add(call);
       live.watch(call.signal, async (found) => {
         await slices.turn();

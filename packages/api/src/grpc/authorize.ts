@@ -1,20 +1,20 @@
 import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol/internal';
-import type { TokenRights } from '../contracts/index.ts';
+import type { TokenPermissions } from '../contracts/index.ts';
 import type { GrpcCall } from './call.ts';
 
 /**
  * Requires that `check` passes now, and ends the call when it fails after a change of the token's permissions. A denial is final only after the
  * leader was asked, because a token that was made a moment ago may not have reached this agent.
- * @param rights undefined while ACLs are disabled
+ * @param permissions undefined while ACLs are disabled
  * @throws LictorError `permission-denied`
  */
 export async function requireDuringCall(
   call: GrpcCall,
-  rights: TokenRights | undefined,
+  permissions: TokenPermissions | undefined,
   check: (authorizer: Authorizer) => void,
 ): Promise<void> {
-  if (rights === undefined) {
+  if (permissions === undefined) {
     check(allowAll);
     return call.markAuthorized();
   }
@@ -24,16 +24,16 @@ export async function requireDuringCall(
     check(authorizer);
     // A watch ends when its token leaves the cache, so it is renewed after each check.
     unwatch?.();
-    if (!signal.aborted) unwatch = rights.watch(token, () => void recheck().catch((error: unknown) => call.fail(error)));
+    if (!signal.aborted) unwatch = permissions.watch(token, () => void recheck().catch((error: unknown) => call.fail(error)));
   };
   const recheck = async (): Promise<void> => {
     try {
-      const cached = rights.peek(token);
+      const cached = permissions.peek(token);
       if (cached !== undefined) return checkAndWatch(cached);
     } catch (error) {
       if (LictorError.from(error).code !== 'permission-denied') throw error;
     }
-    checkAndWatch(await rights.confirm(token));
+    checkAndWatch(await permissions.confirm(token));
   };
   signal.addEventListener('abort', () => unwatch?.(), { once: true });
   await recheck();

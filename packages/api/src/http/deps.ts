@@ -1,7 +1,6 @@
 import type { RequestListener } from 'node:http';
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { AgentTlsStore, RuntimeConfig } from '@lictor/config/internal';
-import type { Authorizer } from '@lictor/mesh/internal';
 import type { AgentSurvey, Secret, ServerRpc } from '@lictor/protocol/internal';
 import type {
   AgentCache,
@@ -15,7 +14,7 @@ import type {
   MetricsView,
   ProxySnapshots,
   ProxyStreams,
-  TokenRights,
+  TokenPermissions,
   TrafficMeters,
   UserEvents,
 } from '../contracts/index.ts';
@@ -53,18 +52,18 @@ export interface ApiDeps {
   readonly server: ServerRpc;
   /** Answers reads with `?cached`, and all reads under /v1/agent/connect. */
   readonly cache: Omit<AgentCache, 'watch'>;
-  /** Makes the snapshots of built-in proxies. When absent, their endpoint answers 404, and proxies fall back to Consul's endpoints. */
-  readonly proxySnapshots?: ProxySnapshots | undefined;
-  /** The open streams of proxies, for /v1/agent/lictor/proxies. When absent, all proxies are shown as disconnected. */
-  readonly proxyStreams?: ProxyStreams | undefined;
-  /** Asks all agents of the datacenter about themselves, for /v1/agent/lictor/doctor. When absent, the checks of agents are incomplete. */
-  readonly surveyAgents?: (() => Promise<AgentSurvey>) | undefined;
-  /** Gets the calls that proxies report. When absent, reports of traffic are refused. */
-  readonly traffic?: TrafficMeters | undefined;
+  /** Makes the snapshots of built-in proxies. */
+  readonly proxySnapshots: ProxySnapshots;
+  /** The open streams of proxies, for /v1/agent/lictor/proxies. */
+  readonly proxyStreams: ProxyStreams;
+  /** Asks all agents of the datacenter about themselves, for /v1/agent/lictor/doctor. */
+  readonly surveyAgents: () => Promise<AgentSurvey>;
+  /** Gets the calls that proxies report. */
+  readonly traffic: TrafficMeters;
   /** Records every request. When present, no answer is kept, so that each request passes here. */
   readonly audit?: ApiAudit | undefined;
-  /** The gRPC ports that are open. When absent, the configured ones are shown. */
-  readonly grpcPorts?: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
+  /** The gRPC ports that are open. */
+  readonly grpcPorts: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;
   readonly services: LocalServices;
   readonly checks: LocalChecks;
   readonly membership: Membership;
@@ -79,8 +78,8 @@ export interface ApiDeps {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
-  /** The certificates in force. When absent, they are read from the files of the configuration. */
-  readonly tls?: AgentTlsStore;
+  /** The certificates in force. */
+  readonly tls: AgentTlsStore;
   /** The certificate from auto_encrypt. When absent, HTTPS uses only the configured certificate. */
   readonly httpsIdentity?: HttpsIdentity;
   /**
@@ -92,10 +91,6 @@ export interface ApiDeps {
   stats(): AgentStats;
   /** Resolves when local changes are in the catalog, or when writing them has failed for now. Answers to registrations wait for this. */
   synced(): Promise<void>;
-  /** Resolves tokens. Without this and `authorizer`, every request that needs a permission is denied while ACLs are on. */
-  readonly rights?: TokenRights | undefined;
-  /**
-   * Resolves a token when `rights` is absent. It is called for every request, and a blocked request does not end when its token is revoked.
-   */
-  authorizer?(token: Secret): Promise<Authorizer>;
+  /** Resolves the tokens of callers. Undefined while ACLs are disabled. */
+  readonly permissions: TokenPermissions | undefined;
 }

@@ -139,7 +139,7 @@ export class Dispatcher {
   }
 
   #isAllowed({ path }: RequestTarget): boolean {
-    return isPrintablePath(path) || this.#deps.config().http.allowsUnprintablePaths === true;
+    return isPrintablePath(path) || this.#deps.config().http.allowsUnprintablePaths;
   }
 
   #currentSettings(): HttpSettings {

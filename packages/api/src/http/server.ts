@@ -1,4 +1,3 @@
-import { AgentTlsStore, loadAgentTls } from '@lictor/config/internal';
 import { BlockingRequests } from './blocking-requests.ts';
 import { ConnectionCap } from './connection-cap.ts';
 import type { ApiDeps } from './deps.ts';
@@ -37,7 +36,7 @@ export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
       direct.push(new DirectConnections(server, { maxHeaderBytes, serve, clock: deps.clock }));
       cap.watch(server);
     },
-    { files: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())), identity: deps.httpsIdentity },
+    { files: deps.tls, identity: deps.httpsIdentity },
     deps.logger,
   );
   return {

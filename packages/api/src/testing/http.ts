@@ -1,10 +1,11 @@
 import { silentLogger, silentMetrics } from '@lictor/base';
 import { systemClock, systemRandom } from '@lictor/base/system';
-import type { RuntimeConfig } from '@lictor/config/internal';
+import type { ReleasedConfig, RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../http/deps.ts';
 import { type HttpApi, startHttpApi } from '../http/server.ts';
+import { type ApiDeps as ReleasedDeps, completeApiDeps } from '../released.ts';
 import { MemoryChecks, MemoryServices } from './local.ts';
 import { FakeServerRpc, kvHandlers } from './server-rpc.ts';
 
@@ -20,12 +21,12 @@ export interface TestApi {
 }
 
 /** The real HTTP API on a free port, with test doubles for its dependencies. */
-export async function startTestApi(overrides: Partial<ApiDeps> = {}, config: Partial<RuntimeConfig> = {}): Promise<TestApi> {
+export async function startTestApi(overrides: Partial<ReleasedDeps> = {}, config: Partial<ReleasedConfig> = {}): Promise<TestApi> {
   const server = new FakeServerRpc(kvHandlers());
   const services = new MemoryServices();
   const checks = new MemoryChecks();
-  const deps: ApiDeps = { ...testDeps(createTestConfig(config), server), services, checks, ...overrides };
-  const api = await startHttpApi(deps);
+  const deps = { ...doubles(createTestConfig(config), server), services, checks, ...overrides };
+  const api = await startHttpApi(completeApiDeps(deps));
   const port = api.addresses[0]?.port ?? 0;
   const baseUrl = `http://127.0.0.1:${port}`;
   return {
@@ -41,6 +42,10 @@ export async function startTestApi(overrides: Partial<ApiDeps> = {}, config: Par
 }
 
 export function testDeps(config: RuntimeConfig, server: FakeServerRpc): ApiDeps {
+  return completeApiDeps(doubles(config, server));
+}
+
+function doubles(config: RuntimeConfig, server: FakeServerRpc): ReleasedDeps {
   return {
     config: () => config,
     build: { version: '1.21.0', prerelease: '', revision: '', buildDate: '2026-01-01T00:00:00Z' },

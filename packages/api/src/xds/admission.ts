@@ -1,6 +1,6 @@
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { requireAccess } from '@lictor/mesh/internal';
-import type { TokenRights } from '../contracts/index.ts';
+import type { TokenPermissions } from '../contracts/index.ts';
 import { requireDuringCall } from '../grpc/authorize.ts';
 import type { GrpcCall } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
@@ -10,7 +10,7 @@ import { UpdateLimit } from './update-limit.ts';
 
 export interface AdmissionDeps extends CapacityDeps {
   readonly config: () => RuntimeConfig;
-  readonly rights?: TokenRights | undefined;
+  readonly permissions: TokenPermissions | undefined;
   readonly leaderGuard: LeaderGuard | undefined;
 }
 
@@ -39,12 +39,12 @@ export class StreamAdmission {
    * Runs `follow` for a call whose token may represent the proxy's service, and ends the call when it no longer may.
    * @throws LictorError `permission-denied`, `rate-limited`
    */
-  async run(call: GrpcCall, proxy: AdmittedProxy, follow: (permissions: StreamPermissions) => Promise<void>): Promise<void> {
-    const { metrics, rights, leaderGuard } = this.#deps;
-    const permissions = new StreamPermissions();
-    await requireDuringCall(call, rights, (authorizer) => {
+  async run(call: GrpcCall, proxy: AdmittedProxy, follow: (granted: StreamPermissions) => Promise<void>): Promise<void> {
+    const { metrics, permissions, leaderGuard } = this.#deps;
+    const granted = new StreamPermissions();
+    await requireDuringCall(call, permissions, (authorizer) => {
       requireAccess(authorizer, 'service', proxy.service, 'write');
-      permissions.update(authorizer);
+      granted.update(authorizer);
     });
     if (this.#streamCount >= MAX_STREAMS) throw tooManyStreams();
     if (proxy.catalogNode !== undefined) {
@@ -53,6 +53,6 @@ export class StreamAdmission {
     }
     const count = (change: number): void => metrics.setGauge('xds.server.streams', (this.#streamCount += change), { version: 'v3' });
     count(1);
-    await follow(permissions).finally(() => count(-1));
+    await follow(granted).finally(() => count(-1));
   }
 }

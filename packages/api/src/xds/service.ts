@@ -41,11 +41,11 @@ export class AdsService {
   }
 
   async serve(call: GrpcCall, variant: AdsVariant): Promise<void> {
-    const { rights, admission } = this.#deps;
+    const { permissions, admission } = this.#deps;
     // The token is resolved first, so that a caller with an unknown token cannot learn which proxies exist.
-    await rights?.resolve(call.token);
+    await permissions?.resolve(call.token);
     const proxy = await this.#find(variant, call);
-    await admission.run(call, proxy, (permissions) => this.#follow(call, variant, proxy, permissions));
+    await admission.run(call, proxy, (granted) => this.#follow(call, variant, proxy, granted));
   }
 
   async #find(variant: AdsVariant, call: GrpcCall): Promise<KnownProxy> {

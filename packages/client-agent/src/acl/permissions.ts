@@ -1,11 +1,11 @@
-import type { TokenRights } from '@lictor/api/internal';
+import type { TokenPermissions } from '@lictor/api/internal';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { type Authorizer, Authorizers, formatRule, TokenCache, type TokenCacheDeps } from '@lictor/mesh/internal';
 import type { Secret } from '@lictor/protocol/internal';
 import type { AgentTokenStore } from './agent-tokens.ts';
 
 /** Resolves tokens to permissions: the recovery token locally, because only this agent knows it, and all others through the servers. */
-export class AgentPermissions implements TokenRights {
+export class AgentPermissions implements TokenPermissions {
   readonly #own: AgentTokenStore;
   readonly #cache: TokenCache;
   readonly #recovery: Authorizer;

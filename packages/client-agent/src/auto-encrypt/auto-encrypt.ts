@@ -71,9 +71,6 @@ export interface AutoEncryptDeps {
   readonly use: (identity: EnrolledIdentity) => void;
 }
 
-/** @deprecated Use `AutoEncryptDeps`. */
-export type AutoEncryptPorts = AutoEncryptDeps;
-
 /** The interval at which wall-clock times are compared. A timer for days would not advance while a laptop sleeps. */
 const TICK_MS = 5_000;
 /** The mean pauses between requests for the first certificate. `pauseBeforeRetry` adds the jitter. */

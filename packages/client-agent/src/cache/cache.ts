@@ -7,7 +7,7 @@ import type {
   CacheUpdate,
   CacheValue,
   LeafRequest,
-  TokenRights,
+  TokenPermissions,
   WatchOptions,
 } from '@lictor/api/internal';
 import {
@@ -86,7 +86,7 @@ export interface CacheDeps {
   readonly random: Random;
   readonly metrics: Metrics;
   /** Resolves tokens in the agent's own datacenter. Undefined while ACLs are disabled. */
-  readonly acl?: { readonly permissions: TokenRights; readonly datacenter: string } | undefined;
+  readonly acl?: { readonly permissions: TokenPermissions; readonly datacenter: string } | undefined;
   readonly maxEntries?: number;
   /** Returns how often each entry may be fetched, which a reload can change. Default: without a limit. */
   readonly fetchRate?: () => BucketRate | undefined;

@@ -77,9 +77,9 @@ describe('reloading', () => {
     expect(test.catalog.node?.Meta).toMatchObject({ a: 'b' });
     const options = 'performance.grpc_keepalive_interval, retry_join';
     expect(test.logger.lines).toContainEqual(expect.objectContaining({ level: 'warn', fields: { options } }));
-    expect(test.agent.lifecycle.ignoredKeys?.()).toEqual(['performance.grpc_keepalive_interval', 'retry_join']);
+    expect(test.agent.lifecycle.ignoredKeys()).toEqual(['performance.grpc_keepalive_interval', 'retry_join']);
     await reload(test, {});
-    expect(test.agent.lifecycle.ignoredKeys?.()).toEqual([]);
+    expect(test.agent.lifecycle.ignoredKeys()).toEqual([]);
   });
 
   it('takes over the settings of DNS, calls, snapshots and metrics, as Consul does', async () => {

@@ -6,6 +6,8 @@ import { LictorError, Secret } from '@lictor/protocol/internal';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
 import { DurableFiles } from './durable-files.ts';
 
+type TokenConfig = Pick<RuntimeConfig, 'tokens' | 'aclOptions' | 'dataDir'>;
+
 /** The key of each kind of token in `acl-tokens.json`, as in Consul. */
 const KEYS = {
   replication: 'replication',
@@ -17,7 +19,7 @@ const KEYS = {
 } as const satisfies Record<keyof RuntimeConfig['tokens'], string>;
 
 /** Creates the store of the agent's own tokens. With `acl.enable_token_persistence` it keeps them in `acl-tokens.json`. */
-export function openAgentTokens({ tokens, aclOptions, dataDir }: RuntimeConfig, logger: Logger): AgentTokenStore {
+export function openAgentTokens({ tokens, aclOptions, dataDir }: TokenConfig, logger: Logger): AgentTokenStore {
   if (!aclOptions.persistsTokens || dataDir === null) return new AgentTokenStore(tokens);
   const file = join(dataDir, 'acl-tokens.json');
   const files = new DurableFiles();

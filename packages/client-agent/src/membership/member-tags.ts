@@ -22,7 +22,7 @@ export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string
     raft_vsn: '3',
     ft_fs: '1',
     ft_si: '1',
-    ...(config.serverSettings.isReadReplica === true && { nonvoter: '1', read_replica: '1' }),
+    ...(config.serverSettings.isReadReplica && { nonvoter: '1', read_replica: '1' }),
     ...(config.bootstrap && { bootstrap: '1' }),
     ...(config.bootstrapExpect > 0 && { expect: String(config.bootstrapExpect) }),
     ...(config.ports.grpc > 0 && { grpc_port: String(config.ports.grpc) }),
@@ -32,6 +32,6 @@ export function memberTags(config: RuntimeConfig, wan: boolean, buildTag: string
 }
 
 /** The member's name in a pool. In the WAN pool it contains the datacenter, because several datacenters may have the same node name. */
-export function memberName({ nodeName, datacenter }: RuntimeConfig, wan: boolean): string {
+export function memberName({ nodeName, datacenter }: Pick<RuntimeConfig, 'nodeName' | 'datacenter'>, wan: boolean): string {
   return wan ? `${nodeName}.${datacenter}` : nodeName;
 }

@@ -1,4 +1,4 @@
-import type { EffectiveService, TokenRights } from '@lictor/api/internal';
+import type { EffectiveService, TokenPermissions } from '@lictor/api/internal';
 import type { Clock } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { mergeServiceConfig, unobserved, upstreamKey } from '@lictor/mesh/internal';
@@ -11,7 +11,7 @@ import { hashService } from './service-hash.ts';
 export interface EffectiveDeps {
   readonly state: LocalState;
   readonly cache: Pick<Cache, 'get' | 'listen'>;
-  readonly permissions: TokenRights | undefined;
+  readonly permissions: TokenPermissions | undefined;
   readonly tokens: Pick<AgentTokenStore, 'forAgent'>;
   readonly clock: Clock;
   readonly config: () => RuntimeConfig;

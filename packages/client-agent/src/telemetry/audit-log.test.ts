@@ -19,14 +19,14 @@ const CALL: AuditedCall = {
   token: new Secret('hush'),
 };
 
-async function open(rights?: ApiAuditDeps['rights']) {
+async function open(permissions?: ApiAuditDeps['permissions']) {
   const root = await mkdtemp(join(tmpdir(), 'audit-'));
   onTestFinished(() => rm(root, { recursive: true }));
   const [clock, logger, incrCounter] = [new FakeClock(), new MemoryLogger(), vi.fn()];
   const folder = join(root, 'logs');
   const path = join(folder, 'audit.json');
   const auditSinks = [{ name: 'main', path, mode: 0o600, rotateBytes: 0, rotateDurationMs: 0, maxFiles: 0 }];
-  const deps = { clock, logger, rights, random: seededRandom(1), metrics: { ...silentMetrics, incrCounter } };
+  const deps = { clock, logger, permissions, random: seededRandom(1), metrics: { ...silentMetrics, incrCounter } };
   const log = new ApiAuditLog({ auditSinks, nodeName: 'n1' }, deps);
   const closeAndRead = async (): Promise<unknown[]> => {
     await log.close();

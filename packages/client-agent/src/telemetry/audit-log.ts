@@ -1,10 +1,10 @@
-import type { ApiAudit, AuditedCall, AuditedResult, AuditEntry, TokenRights } from '@lictor/api/internal';
+import type { ApiAudit, AuditedCall, AuditedResult, AuditEntry, TokenPermissions } from '@lictor/api/internal';
 import { type Clock, type Logger, messageOf, type Metrics, type Random, randomUuid } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { LictorError, type Secret } from '@lictor/protocol/internal';
+import type { LogWriter } from '@lictor/telemetry';
 import type { LossListener } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
-import type { LogWriter } from './log-hub.ts';
 import { createStreamWriter } from './log-output.ts';
 
 export interface ApiAuditDeps {
@@ -13,7 +13,7 @@ export interface ApiAuditDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Undefined while ACLs are disabled. */
-  readonly rights: Pick<TokenRights, 'peek' | 'resolve'> | undefined;
+  readonly permissions: Pick<TokenPermissions, 'peek' | 'resolve'> | undefined;
 }
 
 type AuditSink = NonNullable<RuntimeConfig['auditSinks']>[number];
@@ -78,16 +78,16 @@ export class ApiAuditLog implements ApiAudit {
 
   /** Calls `done` once, and synchronously when the token is cached. */
   #identify(token: Secret, done: (identity: Identity) => void): void {
-    const { rights } = this.#deps;
-    if (rights === undefined) return done(undefined);
-    const cached = peekIdentity(rights, token);
+    const { permissions } = this.#deps;
+    if (permissions === undefined) return done(undefined);
+    const cached = peekIdentity(permissions, token);
     if (cached !== undefined) return done(cached);
     if (this.#unidentified.size >= MAX_UNIDENTIFIED_CALLS) return done({ error: 'too many tokens are being resolved' });
     const settle = (identity: Identity): void => {
       if (this.#unidentified.delete(settle)) done(identity);
     };
     this.#unidentified.add(settle);
-    rights.resolve(token).then(
+    permissions.resolve(token).then(
       ({ accessorId }) => settle({ accessor_id: accessorId }),
       (error: unknown) => settle({ error: messageOf(error) }),
     );
@@ -123,9 +123,9 @@ export class ApiAuditLog implements ApiAudit {
   }
 }
 
-function peekIdentity(rights: Pick<TokenRights, 'peek'>, token: Secret): Identity {
+function peekIdentity(permissions: Pick<TokenPermissions, 'peek'>, token: Secret): Identity {
   try {
-    const authorizer = rights.peek(token);
+    const authorizer = permissions.peek(token);
     return authorizer && { accessor_id: authorizer.accessorId };
   } catch (error) {
     return { error: messageOf(error) };

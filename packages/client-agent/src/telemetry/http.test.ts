@@ -4,9 +4,8 @@ import { readReply, startTestApi, type TestApi } from '@lictor/api/internal/test
 import { FakeClock } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { Secret } from '@lictor/protocol/internal';
+import { LogHub, MetricsRegistry } from '@lictor/telemetry';
 import { afterEach, describe, expect, it } from 'vitest';
-import { LogHub } from './log-hub.ts';
-import { MetricsRegistry } from './registry.ts';
 
 let api: TestApi;
 

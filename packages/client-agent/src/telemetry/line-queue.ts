@@ -1,4 +1,4 @@
-import type { LogWriter } from './log-hub.ts';
+import type { LogWriter } from '@lictor/telemetry';
 
 /** The most log text that is queued for a slow reader or disk. Further lines are dropped. */
 export const MAX_WAITING_BYTES = 1024 * 1024;

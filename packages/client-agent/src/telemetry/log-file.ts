@@ -1,8 +1,8 @@
 import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import type { Clock } from '@lictor/base';
+import type { LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener } from './line-queue.ts';
 import { LogFileNames } from './log-file-names.ts';
-import type { LogWriter } from './log-hub.ts';
 
 export interface LogFileOptions {
   /** The value of `log_file`: a path, or a folder, in which the file is named `consul.log`. */

@@ -2,9 +2,9 @@ import { fstatSync, write } from 'node:fs';
 import { type Clock, messageOf } from '@lictor/base';
 import { stopBlocking } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
+import { LogHub, type LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener, MAX_WAITING_BYTES } from './line-queue.ts';
 import { RotatingLogFile } from './log-file.ts';
-import { LogHub, type LogWriter } from './log-hub.ts';
 import { createSyslogWriter } from './syslog.ts';
 
 const NO_LISTENER: LossListener = { onFailed: () => undefined, onRecovered: () => undefined };

@@ -3,10 +3,10 @@ import { monitorEventLoopDelay, PerformanceObserver } from 'node:perf_hooks';
 import { type Clock, doneWithin, isShortage, type Logger, type Metrics, silentLogger, type Timer } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { API_VERSION } from '@lictor/protocol/internal';
+import { MetricsRegistry } from '@lictor/telemetry';
 import { listKnownMetrics } from './catalog.ts';
 import { HostMetrics } from './host.ts';
-import { MetricsRegistry } from './registry.ts';
-import { openSinks } from './sinks/open.ts';
+import { openSinks } from './sinks.ts';
 
 const REPORT_MS = 10_000;
 const FLUSH_TIMEOUT_MS = 2_000;
@@ -98,7 +98,7 @@ export function startMetrics(config: RuntimeConfig, clock: Clock, logger: Logger
   registry.start();
   const runtime = new RuntimeMetrics(registry, clock);
   runtime.start();
-  const host = telemetry.hasHostMetrics === true ? new HostMetrics(config.dataDir, { clock, logger, metrics: registry }) : undefined;
+  const host = telemetry.hasHostMetrics ? new HostMetrics(config.dataDir, { clock, logger, metrics: registry }) : undefined;
   void host?.start();
   return {
     registry,

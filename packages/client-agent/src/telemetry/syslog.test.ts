@@ -5,8 +5,8 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@lictor/base/testing';
+import { LogHub } from '@lictor/telemetry';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { LogHub } from './log-hub.ts';
 import { createSyslogWriter, formatSyslogMessage } from './syslog.ts';
 
 const LOCAL0 = 16;

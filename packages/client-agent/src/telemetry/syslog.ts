@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import type { Writable } from 'node:stream';
 import { type Clock, messageOf } from '@lictor/base';
+import type { LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener } from './line-queue.ts';
-import type { LogWriter } from './log-hub.ts';
 import { openUnixDatagrams } from './unix-datagrams.ts';
 
 export interface SyslogOptions {

@@ -1,5 +1,6 @@
 import { ACL_DOWN_POLICIES, InputError, Secret } from '@lictor/protocol/internal';
-import type { AclOptions, RuntimeConfig } from '../runtime-config.ts';
+import type { AclOptions } from '../built-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 
 const LOG_ONLY_WARNING =

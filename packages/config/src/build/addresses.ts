@@ -1,7 +1,8 @@
 import { isIPv4 } from 'node:net';
 import { InputError } from '@lictor/protocol/internal';
+import type { ListenAddress } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
-import type { ListenAddress, RuntimeConfig } from '../runtime-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import { type InterfaceAddress, privateIpv4Of, publicIpv6Of } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';

@@ -1,5 +1,6 @@
 import { InputError, Secret } from '@lictor/protocol/internal';
-import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
+import type { ServerSettings } from '../built-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import { isAddress } from './auto-encrypt.ts';
 import type { AddressExpander } from './expand.ts';

@@ -1,6 +1,7 @@
 import { BUILTIN_PROVIDER, parseBuiltinCaConfig, parseVaultCaConfig, PkiError, VAULT_PROVIDER } from '@lictor/pki/internal';
 import { caConfigurationRequest, caLifetimes, decode, DecodeError, InputError } from '@lictor/protocol/internal';
-import type { RuntimeConfig, ServerSettings } from '../runtime-config.ts';
+import type { BuiltConfig, ServerSettings } from '../built-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 
 const KEY = 'connect.ca_config';
 /** The providers that come with Lictor. */
@@ -27,7 +28,7 @@ export function validateConnectCa({ connect, server }: RuntimeConfig, passedProv
 }
 
 /** A mistake does not stop the server, because a cluster that has a CA never reads these settings. */
-function warnOfVaultConfig(caConfig: RuntimeConfig['connect']['caConfig']): readonly string[] {
+function warnOfVaultConfig(caConfig: BuiltConfig['connect']['caConfig']): readonly string[] {
   try {
     parseVaultCaConfig(caConfig, {});
     return [];
@@ -38,7 +39,7 @@ function warnOfVaultConfig(caConfig: RuntimeConfig['connect']['caConfig']): read
 }
 
 /** Builds the first CA configuration of a new cluster. Returns null when the built-in CA is to use its defaults. */
-export function buildCaConfig({ caProvider, caConfig }: RuntimeConfig['connect']): ServerSettings['caConfig'] {
+export function buildCaConfig({ caProvider, caConfig }: BuiltConfig['connect']): ServerSettings['caConfig'] {
   if (caProvider === 'consul' && Object.keys(caConfig).length === 0) return null;
   const Config = Object.fromEntries(Object.entries(caConfig).map(([key, value]) => [toApiKey(key), value]));
   return decode(caConfigurationRequest, { Provider: caProvider, Config });

@@ -1,6 +1,7 @@
 import { parseHostPort } from '@lictor/base';
+import type { GossipConfig } from '../built-config.ts';
 import { plainAddresses } from '../discovery-entry.ts';
-import type { GossipConfig, RuntimeConfig } from '../runtime-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { readJoinAddresses } from './join-addresses.ts';

@@ -1,6 +1,7 @@
 import { InputError, Secret } from '@lictor/protocol/internal';
+import type { GossipConfig, GossipPoolConfig } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
-import type { GossipConfig, GossipPoolConfig, RuntimeConfig } from '../runtime-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildFederation } from './federation.ts';

@@ -1,10 +1,10 @@
 import { adviseDuration, InputError, parseDuration, Secret } from '@lictor/protocol/internal';
-import type { RuntimeConfig } from '../runtime-config.ts';
+import type { BuiltConfig } from '../built-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildTls } from './tls.ts';
 
-type ListenerParts = Pick<RuntimeConfig, 'http' | 'grpc' | 'xdsUpdatesPerSecond' | 'limits' | 'dns' | 'telemetry' | 'tokens'>;
+type ListenerParts = Pick<BuiltConfig, 'http' | 'grpc' | 'xdsUpdatesPerSecond' | 'limits' | 'dns' | 'telemetry' | 'tokens'>;
 
 export function buildListeners(raw: RawReader, expander: AddressExpander): ListenerParts {
   return {
@@ -32,7 +32,6 @@ export function buildListeners(raw: RawReader, expander: AddressExpander): Liste
       filterDefault: raw.boolean('telemetry.filter_default'),
       prometheusRetentionMs: raw.durationMs('telemetry.prometheus_retention_time'),
       disableHostname: raw.boolean('telemetry.disable_hostname'),
-      hasHostMetrics: raw.boolean('telemetry.enable_host_metrics'),
       statsdAddress: raw.string('telemetry.statsd_address'),
       statsiteAddress: raw.string('telemetry.statsite_address'),
       dogstatsdAddress: raw.string('telemetry.dogstatsd_addr'),
@@ -56,13 +55,12 @@ export function buildListeners(raw: RawReader, expander: AddressExpander): Liste
   };
 }
 
-function buildHttp(raw: RawReader): RuntimeConfig['http'] {
+function buildHttp(raw: RawReader): BuiltConfig['http'] {
   return {
     blockEndpoints: raw.strings('http_config.block_endpoints'),
     responseHeaders: raw.stringMap('http_config.response_headers'),
     allowWriteFrom: raw.strings('http_config.allow_write_http_from'),
     useCache: raw.boolean('http_config.use_cache'),
-    allowsUnprintablePaths: raw.boolean('disable_http_unprintable_char_filter'),
     maxHeaderBytes: raw.integer('http_config.max_header_bytes'),
     maxConnectionsPerClient: raw.integer('limits.http_max_conns_per_client'),
     handshakeTimeoutMs: raw.durationMs('limits.https_handshake_timeout'),
@@ -70,7 +68,7 @@ function buildHttp(raw: RawReader): RuntimeConfig['http'] {
   };
 }
 
-function buildDns(raw: RawReader, expander: AddressExpander): RuntimeConfig['dns'] {
+function buildDns(raw: RawReader, expander: AddressExpander): BuiltConfig['dns'] {
   const strategy = raw.string('dns_config.recursor_strategy');
   if (strategy !== 'sequential' && strategy !== 'random') {
     throw new InputError(`dns_config.recursor_strategy: invalid strategy: ${JSON.stringify(strategy)}`, {

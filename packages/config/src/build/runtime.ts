@@ -1,6 +1,6 @@
 import { LOG_LEVELS, type LogLevel } from '@lictor/base';
 import { type CheckDefinition, InputError, type ServiceDefinition } from '@lictor/protocol/internal';
-import type { RuntimeConfig } from '../runtime-config.ts';
+import { type RuntimeConfig, withOptionFields } from '../runtime-config.ts';
 import type { ListInterfaces } from '../sockaddr/index.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { buildAcl } from './acl.ts';
@@ -89,7 +89,6 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
       enabled: raw.boolean('connect.enabled') || raw.boolean('auto_encrypt.allow_tls') || usesAutoConfig(raw),
       caProvider: raw.string('connect.ca_provider') || 'consul',
       caConfig: raw.map('connect.ca_config'),
-      caCredentialDirs: raw.strings('connect.ca_credential_dirs'),
       ...buildCaPlugins(raw, origins),
       leafRootChangeSpreadMs: raw.durationMs('connect.test_ca_leaf_root_change_spread') || 30_000,
     },
@@ -104,7 +103,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
     snapshots: buildSnapshots(raw, origins),
   };
   const serverSettings = buildServerSettings(raw, origins, config, warnings);
-  return { ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) };
+  return withOptionFields({ ...config, serverSettings, ...buildFirstReleaseSettings(raw, serverSettings) }, raw);
 }
 
 function buildChecks(raw: RawReader) {
@@ -126,7 +125,7 @@ function buildNodeProxy(raw: RawReader): Pick<RuntimeConfig, 'nodeProxy'> {
   return raw.boolean('node_proxy.enabled') ? { nodeProxy } : {};
 }
 
-function readCacheFetchRate(raw: RawReader, warnings: string[]): NonNullable<RuntimeConfig['cacheFetchRate']> {
+function readCacheFetchRate(raw: RawReader, warnings: string[]): RuntimeConfig['cacheFetchRate'] {
   const [rateKey, burstKey] = ['cache.entry_fetch_rate', 'cache.entry_fetch_max_burst'] as const;
   const [rate, burst] = [raw.isSet(rateKey) ? raw.float(rateKey) : -1, raw.integer(burstKey)];
   const isUsable = rate > 0 && burst > 0;

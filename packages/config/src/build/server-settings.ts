@@ -9,7 +9,7 @@ import {
   REQUEST_LIMIT_MODES,
   type RequestLimits,
 } from '@lictor/protocol/internal';
-import type { FirstReleaseSettings, RuntimeConfig, ServerSettings } from '../runtime-config.ts';
+import type { BuiltConfig, FirstReleaseSettings, ServerSettings } from '../built-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { enforcedDefaultPolicy } from './acl.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';
@@ -20,7 +20,7 @@ const COORDINATE_PERIOD_MS = 5000;
 const DEV_COORDINATE_PERIOD_MS = 100;
 
 /** The settings that all agents have. */
-export type CommonSettings = Omit<RuntimeConfig, 'serverSettings' | keyof FirstReleaseSettings>;
+export type CommonSettings = Omit<BuiltConfig, 'serverSettings' | keyof FirstReleaseSettings>;
 
 /** Builds the settings that only a server has. `config` has those that all agents have. @throws InputError */
 export function buildServerSettings(raw: RawReader, origins: Origins, config: CommonSettings, warnings: string[]): ServerSettings {
@@ -36,7 +36,7 @@ export function buildServerSettings(raw: RawReader, origins: Origins, config: Co
       limits: { handshakeTimeoutMs: limits.rpcHandshakeTimeoutMs, maxConnectionsPerClient: limits.rpcMaxConnectionsPerClient },
     },
     isBootstrap: devMode || config.bootstrap,
-    ...(isReadReplica(raw, config, warnings) && { isReadReplica: true }),
+    isReadReplica: isReadReplica(raw, config, warnings),
     raftTiming: devMode ? DEV_RAFT_TIMING : raftTiming(raw.integer('performance.raft_multiplier')),
     snapshotThreshold: raw.integer('raft_snapshot_threshold'),
     snapshotIntervalMs: raw.durationMs('raft_snapshot_interval'),

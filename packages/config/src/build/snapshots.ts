@@ -1,7 +1,7 @@
 import { InputError, Secret } from '@lictor/protocol/internal';
 import type { KeyOf } from '../options/index.ts';
 import { snapshotOptions } from '../options/snapshots.ts';
-import type { S3SnapshotStorage, SnapshotsConfig } from '../snapshots-config.ts';
+import type { S3SnapshotStorage, SnapshotsConfig } from '../built-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 
 const PATH = 'snapshots.local_storage.path';

@@ -1,5 +1,6 @@
 import { joinHostPort } from '@lictor/base';
-import type { ListenAddress, RuntimeConfig, TlsSettings } from '../runtime-config.ts';
+import type { ListenAddress, TlsSettings } from '../built-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import { isLoopbackAddress } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
 import { hasIssuedCertificate } from './auto-config.ts';

@@ -1,7 +1,8 @@
 import type { TlsParameters } from '@lictor/pki/tls';
 import { InputError } from '@lictor/protocol/internal';
+import type { TlsSettings } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
-import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import { hasIssuedCertificate } from './auto-config.ts';
 import { warnOfTlsPorts } from './tls-ports.ts';

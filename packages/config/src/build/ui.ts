@@ -1,6 +1,7 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { decode, schema, Secret } from '@lictor/protocol/internal';
-import type { MetricsProxyConfig, RuntimeConfig } from '../runtime-config.ts';
+import type { MetricsProxyConfig } from '../built-config.ts';
+import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 
 const { list, object, string } = schema;

@@ -58,7 +58,7 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
   if (config.enableScriptChecks && (!config.aclEnabled || config.aclOptions.isLogOnly) && config.http.allowWriteFrom.length === 0)
     warnings.push(SCRIPTS_WARNING);
   if (config.snapshots !== undefined && !config.server) warnings.push('snapshots has no effect on a client agent: only servers take them');
-  if (config.enableRemoteExec === true && enforcedDefaultPolicy(config) !== 'deny') warnings.push(EXEC_WARNING);
+  if (config.enableRemoteExec && enforcedDefaultPolicy(config) !== 'deny') warnings.push(EXEC_WARNING);
   if (config.limits.kvMaxValueBytes > LOG_ENTRY_BYTES) {
     warnings.push(
       `limits.kv_max_value_size has no effect above ${LOG_ENTRY_BYTES}: the servers refuse a write that is larger with its key`,

@@ -1,4 +1,4 @@
-import { ignoredBecause, option } from './types.ts';
+import { enterpriseOption, ignoredBecause, oldName, option } from './types.ts';
 
 const secret = { isSecret: true } as const;
 const agentToken = { ...secret, reloads: ['tokens'] } as const;
@@ -57,53 +57,37 @@ export const aclOptions = [
     agentToken,
   ),
   option('acl.tokens.dns', 'string', 'Use this token for DNS queries.', agentToken),
-  option('acl.tokens.managed_service_provider', 'maps', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('acl.msp_disable_bootstrap', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  enterpriseOption('acl.tokens.managed_service_provider', 'maps'),
+  enterpriseOption('acl.msp_disable_bootstrap', 'bool'),
   option(
     'default_intention_policy',
     'string',
     'Set the decision for connections that no intention matches: `allow` or `deny`. Default: acl.default_policy.',
   ),
-  option('acl.tokens.master', 'string', 'This is an old name.', {
-    ...secret,
-    status: 'deprecated',
-    replacedBy: 'acl.tokens.initial_management',
-  }),
-  option('acl.tokens.agent_master', 'string', 'This is an old name.', {
-    ...secret,
-    status: 'deprecated',
-    replacedBy: 'acl.tokens.agent_recovery',
-  }),
+  oldName('acl.tokens.master', 'string', 'acl.tokens.initial_management', secret),
+  oldName('acl.tokens.agent_master', 'string', 'acl.tokens.agent_recovery', secret),
   option(
     'acl_enforce_version_8',
     'bool',
     'Enforce the ACL rules that Consul 0.8 added.',
     ignoredBecause('those rules are always enforced'),
   ),
-  option('acl_agent_master_token', 'string', 'This is an old name.', {
-    ...secret,
-    status: 'deprecated',
-    replacedBy: 'acl.tokens.agent_recovery',
-  }),
-  option('acl_agent_token', 'string', 'This is an old name.', { ...secret, status: 'deprecated', replacedBy: 'acl.tokens.agent' }),
-  option('acl_token', 'string', 'This is an old name.', { ...secret, status: 'deprecated', replacedBy: 'acl.tokens.default' }),
-  option('acl_master_token', 'string', 'This is an old name.', {
-    ...secret,
-    status: 'deprecated',
-    replacedBy: 'acl.tokens.initial_management',
-  }),
+  oldName('acl_agent_master_token', 'string', 'acl.tokens.agent_recovery', secret),
+  oldName('acl_agent_token', 'string', 'acl.tokens.agent', secret),
+  oldName('acl_token', 'string', 'acl.tokens.default', secret),
+  oldName('acl_master_token', 'string', 'acl.tokens.initial_management', secret),
   option('acl_replication_token', 'string', 'This is an old name. It also enables token replication, which needs a restart.', {
     ...secret,
     status: 'deprecated',
     replacedBy: 'acl.tokens.replication',
   }),
-  option('enable_acl_replication', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'acl.enable_token_replication' }),
+  oldName('enable_acl_replication', 'bool', 'acl.enable_token_replication'),
   option('acl_datacenter', 'string', 'This is an old name. It also enables ACLs.', {
     status: 'deprecated',
     replacedBy: 'primary_datacenter',
   }),
-  option('acl_default_policy', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'acl.default_policy' }),
-  option('acl_down_policy', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'acl.down_policy' }),
-  option('acl_ttl', 'duration', 'This is an old name.', { status: 'deprecated', replacedBy: 'acl.token_ttl' }),
-  option('acl_enable_key_list_policy', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'acl.enable_key_list_policy' }),
+  oldName('acl_default_policy', 'string', 'acl.default_policy'),
+  oldName('acl_down_policy', 'string', 'acl.down_policy'),
+  oldName('acl_ttl', 'duration', 'acl.token_ttl'),
+  oldName('acl_enable_key_list_policy', 'bool', 'acl.enable_key_list_policy'),
 ] as const;

@@ -87,4 +87,5 @@ export const agentOptions = [
   option('session_ttl_min', 'duration', 'Set the shortest allowed TTL of a session.', { default: '10s' }),
   option('translate_wan_addrs', 'bool', "Answer with the WAN addresses of other datacenters' nodes and services.", { default: false }),
   option('locality', 'map', 'Set the region and zone of the agent, which proxies can prefer.'),
+  option('syslog_socket', 'string', 'Reach the syslog daemon at this Unix socket. Default: /dev/log, /var/run/syslog or /var/run/log.'),
 ] as const;

@@ -1,4 +1,4 @@
-import { ignoredBecause, option } from './types.ts';
+import { enterpriseOption, ignoredBecause, oldName, option } from './types.ts';
 
 const gossipTiming = [
   ['gossip_nodes', 'int', 'Send each gossip message to this many members at a time'],
@@ -25,8 +25,8 @@ export const clusterOptions = [
     flag: 'retry-max-wan',
     default: 0,
   }),
-  option('start_join', 'strings', 'This is an old name.', { status: 'deprecated', replacedBy: 'retry_join', flag: 'join' }),
-  option('start_join_wan', 'strings', 'This is an old name.', { status: 'deprecated', replacedBy: 'retry_join_wan', flag: 'join-wan' }),
+  oldName('start_join', 'strings', 'retry_join', { flag: 'join' }),
+  oldName('start_join_wan', 'strings', 'retry_join_wan', { flag: 'join-wan' }),
   option('rejoin_after_leave', 'bool', 'Join the previously known members at the next start even after the agent has left.', {
     flag: 'rejoin',
     default: false,
@@ -106,9 +106,9 @@ export const clusterOptions = [
   option('autopilot.server_stabilization_time', 'duration', 'Let a new server vote after it has been healthy for this long.', {
     default: '10s',
   }),
-  option('autopilot.disable_upgrade_migration', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('autopilot.redundancy_zone_tag', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('autopilot.upgrade_version_tag', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  enterpriseOption('autopilot.disable_upgrade_migration', 'bool'),
+  enterpriseOption('autopilot.redundancy_zone_tag', 'string'),
+  enterpriseOption('autopilot.upgrade_version_tag', 'string'),
   ...gossipTiming.flatMap(([name, type, doc]) => [
     option(`gossip_lan.${name}`, type, `${doc}, in the datacenter.`),
     option(`gossip_wan.${name}`, type, `${doc}, between datacenters.`),
@@ -165,13 +165,13 @@ export const clusterOptions = [
   }),
   option('read_replica', 'bool', 'Let a new server join without a vote, to serve reads, watches and proxies.', { flag: 'read-replica' }),
   option('non_voting_server', 'bool', 'Do the same as read_replica.', { flag: 'non-voting-server' }),
-  option('segment', 'string', 'This option belongs to Consul Enterprise.', { flag: 'segment', status: 'enterprise' }),
-  option('segments', 'maps', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('segment_limit', 'int', 'This option belongs to Consul Enterprise.', { default: 64, status: 'enterprise' }),
-  option('partition', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  enterpriseOption('segment', 'string', { flag: 'segment' }),
+  enterpriseOption('segments', 'maps'),
+  enterpriseOption('segment_limit', 'int', { default: 64 }),
+  enterpriseOption('partition', 'string'),
   option('audit', 'map', 'Record the calls of the API in an [audit log](audit-log.md).'),
-  option('license_path', 'string', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('reporting.license.enabled', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
-  option('snapshot_agent', 'map', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  enterpriseOption('license_path', 'string'),
+  enterpriseOption('reporting.license.enabled', 'bool'),
+  enterpriseOption('snapshot_agent', 'map'),
   option('cloud', 'map', "This option configures HashiCorp's cloud.", { status: 'enterprise' }),
 ] as const;

@@ -1,4 +1,7 @@
-import { ignoredBecause, option } from './types.ts';
+import { enterpriseOption, ignoredBecause, oldName, option } from './types.ts';
+
+const hasOwnCharts = ignoredBecause('the web UI draws its charts from the traffic that proxies report');
+const sharesQueries = ignoredBecause('servers share identical blocking queries instead');
 
 /** The HTTP API, DNS, the web UI, telemetry and xDS. */
 export const listenerOptions = [
@@ -9,7 +12,10 @@ export const listenerOptions = [
   }),
   option('http_config.use_cache', 'bool', 'Allow the query parameter `cached`.', { default: true }),
   option('http_config.max_header_bytes', 'int', 'Allow request headers of at most this many bytes; 0 means the default.', { default: 0 }),
-  option('disable_http_unprintable_char_filter', 'bool', 'Accept unprintable characters in URLs.', { default: false }),
+  option('disable_http_unprintable_char_filter', 'bool', 'Accept unprintable characters in URLs.', {
+    default: false,
+    field: 'http.allowsUnprintablePaths',
+  }),
   option('domain', 'string', 'Answer DNS queries for names in this domain.', { flag: 'domain', default: 'consul.' }),
   option('alt_domain', 'string', 'Answer DNS queries for names in this second domain as well.', { flag: 'alt-domain', default: '' }),
   option('recursors', 'strings', 'Forward DNS queries for other domains to these servers.', { flag: 'recursor', reloads: ['dns'] }),
@@ -45,35 +51,20 @@ export const listenerOptions = [
   option('dns_config.soa.min_ttl', 'int', 'Set the minimum TTL of SOA records, in seconds.', { default: 0, reloads: ['dns'] }),
   option('dns_config.use_cache', 'bool', "Answer DNS queries from the agent's cache.", { default: false, reloads: ['dns'] }),
   option('dns_config.cache_max_age', 'duration', 'Set the maximum age of an answer from the cache.', { default: '0s', reloads: ['dns'] }),
-  option('dns_config.prefer_namespace', 'bool', 'This option belongs to Consul Enterprise.', { status: 'enterprise' }),
+  enterpriseOption('dns_config.prefer_namespace', 'bool'),
   option('ui_config.enabled', 'bool', 'Serve the web UI.', { flag: 'ui', default: false, dev: true }),
   option('ui_config.dir', 'string', 'Serve the web UI from this directory.', { flag: 'ui-dir' }),
   option('ui_config.content_path', 'string', 'Serve the web UI under this path.', { flag: 'ui-content-path', default: '/ui/' }),
-  option(
-    'ui_config.metrics_provider',
-    'string',
-    'Set the provider of the metrics in the web UI.',
-    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
-  ),
-  option(
-    'ui_config.metrics_provider_files',
-    'strings',
-    'Load these scripts for the metrics provider.',
-    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
-  ),
-  option(
-    'ui_config.metrics_provider_options_json',
-    'string',
-    'Set the options of the metrics provider, as JSON.',
-    ignoredBecause('the web UI draws its charts from the traffic that proxies report'),
-  ),
+  option('ui_config.metrics_provider', 'string', 'Set the provider of the metrics in the web UI.', hasOwnCharts),
+  option('ui_config.metrics_provider_files', 'strings', 'Load these scripts for the metrics provider.', hasOwnCharts),
+  option('ui_config.metrics_provider_options_json', 'string', 'Set the options of the metrics provider, as JSON.', hasOwnCharts),
   option('ui_config.metrics_proxy', 'map', 'Configure the proxy for metrics queries of the web UI.', { reloads: ['ui.metricsProxy'] }),
   option('ui_config.dashboard_url_templates', 'stringMap', 'Link the web UI to these dashboards.', {
     reloads: ['ui.dashboardUrlTemplates'],
   }),
-  option('ui', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'ui_config.enabled' }),
-  option('ui_dir', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'ui_config.dir' }),
-  option('ui_content_path', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'ui_config.content_path' }),
+  oldName('ui', 'bool', 'ui_config.enabled'),
+  oldName('ui_dir', 'string', 'ui_config.dir'),
+  oldName('ui_content_path', 'string', 'ui_config.content_path'),
   option('telemetry.metrics_prefix', 'string', 'Begin the names of all metrics with this prefix.', { default: 'consul' }),
   option('telemetry.prefix_filter', 'strings', 'Keep (`+a.b`) or drop (`-a.b`) metrics whose names begin with these prefixes.', {
     reloads: ['telemetry.prefixFilter'],
@@ -102,6 +93,7 @@ export const listenerOptions = [
   option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
   option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", {
     default: false,
+    field: 'telemetry.hasHostMetrics',
   }),
   option('telemetry.retry_failed_connection', 'bool', 'Start the agent even if a metrics sink cannot be reached.', {
     default: true,
@@ -137,16 +129,6 @@ export const listenerOptions = [
     default: 0,
     reloads: ['xdsUpdatesPerSecond'],
   }),
-  option(
-    'rpc.enable_streaming',
-    'bool',
-    'Enable the streaming backend on servers.',
-    ignoredBecause('servers share identical blocking queries instead'),
-  ),
-  option(
-    'use_streaming_backend',
-    'bool',
-    'Use the streaming backend on clients.',
-    ignoredBecause('servers share identical blocking queries instead'),
-  ),
+  option('rpc.enable_streaming', 'bool', 'Enable the streaming backend on servers.', sharesQueries),
+  option('use_streaming_backend', 'bool', 'Use the streaming backend on clients.', sharesQueries),
 ] as const;

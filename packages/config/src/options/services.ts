@@ -1,6 +1,6 @@
 import { ignoredBecause, option } from './types.ts';
 
-/** Services, checks and watches. */
+/** Services, checks, watches, and the service mesh with its config entries, CA and node proxy. */
 export const serviceOptions = [
   option('service', 'service', 'Register this service.', { reloads: ['services'] }),
   option('services', 'services', 'Register these services.', { reloads: ['services'] }),
@@ -77,4 +77,17 @@ export const serviceOptions = [
     default: 2,
     reloads: ['cacheFetchRate'],
   }),
+  option(
+    'config_entries.replicate',
+    'bool',
+    'On the servers of a secondary datacenter, [replace the config entries](config-replication.md) with those of the primary, except intentions.',
+    { default: false },
+  ),
+  option('connect.ca_plugins', 'maps', 'Offer these modules or commands as CA providers. See [Plug-ins](ca-providers.md#plug-ins).'),
+  option('connect.ca_credential_dirs', 'strings', 'Let a [login to Vault](ca-providers.md#logins) read files in these folders.', {
+    field: 'connect.caCredentialDirs',
+  }),
+  option('node_proxy.enabled', 'bool', 'Serve the registered sidecars and gateways inside the agent.', { default: false }),
+  option('node_proxy.except', 'strings', 'Leave the services with these names, and the proxies with these IDs, to other proxies.'),
+  option('node_proxy.admin_addr', 'string', 'Serve `/metrics`, `/ready` and `/status` of the node proxy at this `host:port`.'),
 ] as const;

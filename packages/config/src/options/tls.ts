@@ -1,25 +1,24 @@
-import { ignoredBecause, option, type Option } from './types.ts';
+import { type Attributes, ignoredBecause, oldName, option } from './types.ts';
 
 const protocols = ['defaults', 'https', 'grpc', 'internal_rpc'] as const;
 type Protocol = (typeof protocols)[number];
-type Extra = Pick<Option, 'default' | 'inherits' | 'reloads'>;
 
 /** The fields of `RuntimeConfig` that have the settings of each listener. */
 const SETTINGS = { https: 'http', grpc: 'grpc.tls', internal_rpc: 'internalRpcTls' } as const;
 
 /** The attributes of an option that names a TLS file. A reload reads these files again for every listener. */
-function file(protocol: Protocol, name: string, field: 'caFile' | 'caPath' | 'certFile' | 'keyFile'): Extra {
+function file(protocol: Protocol, name: string, field: 'caFile' | 'caPath' | 'certFile' | 'keyFile'): Attributes {
   return protocol === 'defaults' ? {} : { inherits: `tls.defaults.${name}`, reloads: [`${SETTINGS[protocol]}.${field}`] };
 }
 
 /** The attributes of a handshake option. A reload changes it for HTTPS and gRPC, but not for calls between agents. */
-function parameter(protocol: Protocol, name: string, field: 'minVersion' | 'ciphers'): Extra {
+function parameter(protocol: Protocol, name: string, field: 'minVersion' | 'ciphers'): Attributes {
   if (protocol === 'defaults') return {};
   return { inherits: `tls.defaults.${name}`, ...(protocol !== 'internal_rpc' && { reloads: [`${SETTINGS[protocol]}.${field}`] }) };
 }
 
 /** The attributes of a `verify_*` option, whose change needs a restart. */
-function verification(protocol: Protocol, name: string): Extra {
+function verification(protocol: Protocol, name: string): Attributes {
   return protocol === 'defaults' ? { default: false } : { inherits: `tls.defaults.${name}` };
 }
 
@@ -76,20 +75,17 @@ export const tlsOptions = [
       return option(`tls.${protocol}.use_auto_cert`, 'bool', 'Use the certificate of auto_encrypt.', { default: false });
     return option(`tls.${protocol}.use_auto_cert`, 'bool', 'This option is an error here. Set it in tls.grpc.');
   }),
-  option('ca_file', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.ca_file' }),
-  option('ca_path', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.ca_path' }),
-  option('cert_file', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.cert_file' }),
-  option('key_file', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.key_file' }),
-  option('tls_min_version', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.tls_min_version' }),
-  option('tls_cipher_suites', 'string', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.tls_cipher_suites' }),
-  option('verify_incoming', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.verify_incoming' }),
-  option('verify_incoming_https', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.https.verify_incoming' }),
-  option('verify_incoming_rpc', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.internal_rpc.verify_incoming' }),
-  option('verify_outgoing', 'bool', 'This is an old name.', { status: 'deprecated', replacedBy: 'tls.defaults.verify_outgoing' }),
-  option('verify_server_hostname', 'bool', 'This is an old name.', {
-    status: 'deprecated',
-    replacedBy: 'tls.internal_rpc.verify_server_hostname',
-  }),
+  oldName('ca_file', 'string', 'tls.defaults.ca_file'),
+  oldName('ca_path', 'string', 'tls.defaults.ca_path'),
+  oldName('cert_file', 'string', 'tls.defaults.cert_file'),
+  oldName('key_file', 'string', 'tls.defaults.key_file'),
+  oldName('tls_min_version', 'string', 'tls.defaults.tls_min_version'),
+  oldName('tls_cipher_suites', 'string', 'tls.defaults.tls_cipher_suites'),
+  oldName('verify_incoming', 'bool', 'tls.defaults.verify_incoming'),
+  oldName('verify_incoming_https', 'bool', 'tls.https.verify_incoming'),
+  oldName('verify_incoming_rpc', 'bool', 'tls.internal_rpc.verify_incoming'),
+  oldName('verify_outgoing', 'bool', 'tls.defaults.verify_outgoing'),
+  oldName('verify_server_hostname', 'bool', 'tls.internal_rpc.verify_server_hostname'),
   option(
     'tls_prefer_server_cipher_suites',
     'bool',

@@ -1,4 +1,4 @@
-import type { RuntimeConfig } from '../runtime-config.ts';
+import type { BuiltConfig } from '../built-config.ts';
 
 /** The type of an option's decoded value, by the type in the table. Durations are written as Go durations and decode to ms. */
 export interface OptionValues {
@@ -26,13 +26,14 @@ export type OptionType = keyof OptionValues;
 export type OptionStatus = 'active' | 'inert' | 'enterprise' | 'deprecated';
 
 type FieldsOf<T> = keyof T & string;
-type FieldOfGroup<Group extends keyof RuntimeConfig> = Group extends unknown ? `${Group}.${FieldsOf<RuntimeConfig[Group]>}` : never;
+type FieldOfGroup<Config, Group extends keyof Config> = Group extends string ? `${Group}.${FieldsOf<Config[Group]>}` : never;
 
-/** The dotted path of a field of `RuntimeConfig`, such as `log.level`. */
-export type ConfigField = keyof RuntimeConfig | FieldOfGroup<keyof RuntimeConfig> | `grpc.tls.${FieldsOf<RuntimeConfig['grpc']['tls']>}`;
+/** The dotted paths of a configuration's fields, such as `log.level`. */
+export type FieldPath<Config> = keyof Config | FieldOfGroup<Config, keyof Config> | `grpc.tls.${FieldsOf<BuiltConfig['grpc']['tls']>}`;
+export type ConfigField = FieldPath<BuiltConfig>;
 
 /** One option of the agent's configuration: its key in files, its flag and its text on the reference page. */
-export interface Option<K extends string = string, T extends OptionType = OptionType> {
+export interface Option<K extends string = string, T extends OptionType = OptionType, F extends string = string> {
   /** The dotted path in files, such as `acl.tokens.agent`. */
   readonly key: K;
   readonly type: T;
@@ -52,17 +53,30 @@ export interface Option<K extends string = string, T extends OptionType = Option
   readonly isSecret?: boolean;
   /** The key whose value this option has when no source sets it. */
   readonly inherits?: string;
+  /** The field of `RuntimeConfig` that gets the value unchanged: `name`, or `group.name`. Without it, the folder `build` reads the option. */
+  readonly field?: F;
   /** The fields through which a reload puts a new value of this option into force. Without them a change needs a restart. */
-  readonly reloads?: readonly ConfigField[];
+  readonly reloads?: readonly (ConfigField | NoInfer<F>)[];
 }
 
-export function option<const K extends string, const T extends OptionType>(
+/** What an option may have besides its key, type and text. */
+export type Attributes<F extends string = never> = Omit<Option<string, OptionType, F>, 'key' | 'type' | 'doc'>;
+
+export function option<const K extends string, const T extends OptionType, const F extends string = never>(
   key: K,
   type: T,
   doc: string,
-  extra: Omit<Option, 'key' | 'type' | 'doc'> = {},
-): Option<K, T> {
-  return { key, type, doc, ...extra };
+  attributes: Attributes<F> = {},
+): Option<K, T, F> {
+  return { key, type, doc, ...attributes };
+}
+
+export function oldName<const K extends string, const T extends OptionType>(key: K, type: T, replacedBy: string, attributes?: Attributes) {
+  return option(key, type, 'This is an old name.', { ...attributes, status: 'deprecated', replacedBy });
+}
+
+export function enterpriseOption<const K extends string, const T extends OptionType>(key: K, type: T, attributes?: Attributes) {
+  return option(key, type, 'This option belongs to Consul Enterprise.', { ...attributes, status: 'enterprise' });
 }
 
 /** Marks an option that Consul's files may contain, and that will never have an effect. */

@@ -1,5 +1,5 @@
 export { defaultSource } from './decode-option.ts';
-export { translateOldNames, IMPLIED_OPTIONS } from './deprecated.ts';
+export { translateOldNames, IMPLIED_OPTIONS } from './old-names.ts';
 export { readFlags, type FlagValues } from './flags.ts';
 export { Origin, Origins } from './origins.ts';
 export { type ConfigFormat, type ConfigText, parseConfigText } from './parse-text.ts';

@@ -10,7 +10,7 @@ import {
 } from '@lictor/protocol/internal';
 import { ALL_OPTIONS, inertWarning, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
 import { decodeOption } from './decode-option.ts';
-import { IMPLIED_OPTIONS } from './deprecated.ts';
+import { IMPLIED_OPTIONS } from './old-names.ts';
 import { explainForeignText, explainUnknownKey } from './explain-key.ts';
 import { Origin, type Origins } from './origins.ts';
 import type { RawConfig } from './raw.ts';

@@ -1,8 +1,20 @@
-import type { KeyOf, KnownOption } from '../options/index.ts';
-import type { OptionSources } from '../runtime-config.ts';
+import type { OptionSources } from '../built-config.ts';
+import type { KeyOf, KnownOption, Option, OptionValues } from '../options/index.ts';
 
 /** The decoded values of one source by option key. Unset options are missing. */
 export type RawConfig = ReadonlyMap<string, unknown>;
+
+const EMPTY_VALUES: Partial<OptionValues> = {
+  string: '',
+  bool: false,
+  int: 0,
+  float: 0,
+  duration: 0,
+  strings: [],
+  stringMap: {},
+  map: {},
+  maps: [],
+};
 
 /**
  * Merges sources in their order: lists are appended, maps are merged by key, and other values are replaced. The operation is associative,
@@ -56,6 +68,11 @@ export class RawReader {
 
   isSet(key: KnownOption['key']): boolean {
     return this.#values.has(key);
+  }
+
+  /** The value of any option, which is empty when no source sets it. */
+  read({ key, type }: Option): unknown {
+    return this.#values.get(key) ?? EMPTY_VALUES[type];
   }
 
   string(key: KeyOf<'string'>): string {

@@ -1,12 +1,13 @@
 import { loadConfig, NOTHING_REQUESTED } from '../load.ts';
-import { systemLoadEnvironment } from '../system.ts';
+import { completeConfig, type RuntimeConfig as ReleasedConfig } from '../released.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
+import { systemLoadEnvironment } from '../system.ts';
 
 /** The defaults of -dev on loopback and free ports, with a test's own changes. */
-export function createTestConfig(overrides: Partial<RuntimeConfig> = {}): RuntimeConfig {
+export function createTestConfig(overrides: Partial<ReleasedConfig> = {}): RuntimeConfig {
   const loaded = loadConfig({ ...NOTHING_REQUESTED, isDevMode: true }, systemLoadEnvironment);
   const loopback = { host: '127.0.0.1', port: 0 };
-  return {
+  return completeConfig({
     ...loaded,
     nodeName: 'test',
     nodeId: 'b7954a44-6b47-d167-ce15-bd81dcdc2d54',
@@ -16,5 +17,5 @@ export function createTestConfig(overrides: Partial<RuntimeConfig> = {}): Runtim
     grpcTlsListen: [],
     dnsListen: [loopback],
     ...overrides,
-  };
+  });
 }

@@ -1,7 +1,7 @@
-import { type ConfigFiles, ConfigFileError } from '../files.ts';
-import { type LoadEnvironment, type LoadRequest, loadConfig, NOTHING_REQUESTED } from '../load.ts';
-import type { InterfaceAddress } from '../sockaddr/index.ts';
+import { ConfigFileError, type ConfigFiles } from '../files.ts';
+import { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from '../load.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
+import type { InterfaceAddress } from '../sockaddr/index.ts';
 
 export const LOOPBACK: InterfaceAddress = { name: 'lo', address: '127.0.0.1', isIpv4: true, cidr: '127.0.0.1/8', isLoopback: true };
 export const PRIVATE: InterfaceAddress = { name: 'eth0', address: '10.0.0.5', isIpv4: true, cidr: '10.0.0.5/24', isLoopback: false };

@@ -1,6 +1,6 @@
 import { loadTlsFiles, TlsFileError, type TlsMaterial } from '@lictor/pki/tls';
 import { InputError, LictorError } from '@lictor/protocol/internal';
-import type { RuntimeConfig, TlsSettings } from '../runtime-config.ts';
+import type { BuiltConfig, TlsSettings } from '../built-config.ts';
 
 /** The contents of the agent's TLS files. */
 export interface AgentTls {
@@ -15,10 +15,10 @@ export interface TlsCheckContext {
   readonly onMachineProblem?: ((problem: string) => void) | undefined;
 }
 
-type TlsConfig = Pick<RuntimeConfig, 'http' | 'internalRpcTls'>;
+export type TlsConfig = Pick<BuiltConfig, 'http' | 'internalRpcTls' | 'grpc'>;
 
 /** Reads and checks all TLS files. @throws LictorError `invalid-argument` naming the file and the cause */
-export function loadAgentTls({ http, internalRpcTls }: TlsConfig, nowMs: number): AgentTls {
+export function loadAgentTls({ http, internalRpcTls }: Omit<TlsConfig, 'grpc'>, nowMs: number): AgentTls {
   const load = (settings: TlsSettings, stanza: string): TlsMaterial => {
     const { material } = attempt(
       () => loadTlsFiles(settings, nowMs, settings),
@@ -39,7 +39,7 @@ export function loadAgentTls({ http, internalRpcTls }: TlsConfig, nowMs: number)
  * @throws InputError naming the file, the cause and the option
  */
 export function checkAgentTls(
-  { http, internalRpcTls, grpc }: TlsConfig & Pick<RuntimeConfig, 'grpc'>,
+  { http, internalRpcTls, grpc }: TlsConfig,
   nowMs: number,
   { describeOption, onMachineProblem }: TlsCheckContext,
 ): readonly string[] {

@@ -14,7 +14,7 @@ export async function withPermissions<T>(
   deps: ApiDeps,
   action: (authorizer: Authorizer) => T | Promise<T>,
 ): Promise<T> {
-  const cached = request.config.aclEnabled ? deps.rights?.peek(request.token) : allowAll;
+  const cached = request.config.aclEnabled ? deps.permissions?.peek(request.token) : allowAll;
   if (cached !== undefined) {
     try {
       return action(cached);
@@ -65,7 +65,7 @@ export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessChe
     check(authorizer);
     // A watch ends when its token leaves the cache, so it is renewed after each check.
     unwatch?.();
-    if (!isEnded) unwatch = deps.rights?.watch(request.token, recheck);
+    if (!isEnded) unwatch = deps.permissions?.watch(request.token, recheck);
   };
   const recheck = (): void =>
     void withPermissions(request, deps, checkAndWatch).catch((thrown: unknown) => onRefused(LictorError.from(thrown)));
@@ -78,7 +78,6 @@ export function watchAccess(request: ApiRequest, deps: ApiDeps, check: AccessChe
 
 /** The permissions of a token as the leader knows them. When tokens cannot be resolved, everything is denied. */
 export async function confirmToken(token: Secret, deps: ApiDeps): Promise<Authorizer> {
-  if (deps.rights !== undefined) return deps.rights.confirm(token);
-  if (deps.authorizer === undefined) throw new LictorError('permission-denied', 'Permission denied: tokens cannot be resolved');
-  return deps.authorizer(token);
+  if (deps.permissions === undefined) throw new LictorError('permission-denied', 'Permission denied: tokens cannot be resolved');
+  return deps.permissions.confirm(token);
 }

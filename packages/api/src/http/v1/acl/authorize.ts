@@ -48,9 +48,9 @@ async function decideHere(questions: readonly RequiredAccess[], { token }: ApiRe
     questions.map(({ resource, segment, access, isPrefix }) =>
       isPrefix === true ? rules.allowsPrefix(resource, segment, access) : rules.allows(resource, segment, access),
     );
-  const allowed = decide(unobserved(await (deps.rights?.resolve(token) ?? confirmToken(token, deps))));
+  const allowed = decide(unobserved(await (deps.permissions?.resolve(token) ?? confirmToken(token, deps))));
   // A denial is confirmed with the leader, because the rule that allows the access may have been written a moment ago.
-  return allowed.includes(false) && deps.rights !== undefined ? decide(unobserved(await deps.rights.confirm(token))) : allowed;
+  return allowed.includes(false) && deps.permissions !== undefined ? decide(unobserved(await deps.permissions.confirm(token))) : allowed;
 }
 
 /** Only the servers of the other datacenter know its default policy and its local tokens. */

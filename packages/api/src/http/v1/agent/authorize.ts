@@ -45,13 +45,13 @@ export class ConnectAuthorizer {
     const connection = this.#readConnection(await readJsonBytes(request));
     const { token, datacenter } = request;
     // The usual case, a cached token with the permission, needs no promise.
-    if (request.config.aclEnabled && deps.rights?.peek(token)?.allows('service', connection.destination, 'write') !== true) {
+    if (request.config.aclEnabled && deps.permissions?.peek(token)?.allows('service', connection.destination, 'write') !== true) {
       await requireAccess(request, deps, 'service', 'write', connection.destination);
     }
     const matched = await deps.cache.get('Intention.Match', connection.match, { token, datacenter });
     const { decision, text } = this.#answer(connection, matched.value[0] ?? NO_INTENTIONS, request);
     // A request for another datacenter is not about a connection to this node, so it is not counted as traffic.
-    if (datacenter === '' || datacenter === request.config.datacenter) deps.traffic?.meterOf(token)?.count(decision, 'tcp');
+    if (datacenter === '' || datacenter === request.config.datacenter) deps.traffic.meterOf(token)?.count(decision, 'tcp');
     (this.#auditLog ??= new AuditLog(deps.logger, deps.clock)).record(decision);
     return jsonReply(text, cacheHeaders(matched));
   }

@@ -33,7 +33,7 @@ async function forceLeave(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function reload(_request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   await deps.lifecycle.reload();
-  const ignored = deps.lifecycle.ignoredKeys?.() ?? [];
+  const ignored = deps.lifecycle.ignoredKeys();
   // The keys are in a header, because Consul's clients expect an empty body.
   return ignored.length === 0 ? EMPTY_REPLY : { ...EMPTY_REPLY, headers: ['X-Lictor-Ignored-Keys', ignored.join(', ')] };
 }

@@ -20,7 +20,7 @@ export const agentProxiesRoutes = [
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const Node = request.config.nodeName;
-  const reports = await new SliceQueue(deps.clock).runNow(mapInSteps(Array.from(deps.proxyStreams ?? []), (report) => report()));
+  const reports = await new SliceQueue(deps.clock).runNow(mapInSteps(Array.from(deps.proxyStreams), (report) => report()));
   const connected = new Set(reports.filter((report) => report.Node === Node).map(({ ProxyID }) => ProxyID));
   for (const proxy of deps.services.list().values()) {
     if (proxy.Kind === '' || connected.has(proxy.ID)) continue;

@@ -34,7 +34,6 @@ export const proxySnapshotRoutes = [
  * in the answer to its next request.
  */
 async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  if (deps.proxySnapshots === undefined) throw new LictorError('not-found', 'This agent makes no snapshots for proxies');
   const wanted = await readJsonBody(request, proxySnapshotRequest);
   if ((wanted.ProxyID === '') === (wanted.Service === '')) throw badRequest('Exactly one of ProxyID and Service is required');
   const mayRepresent = await requireServiceWrite(wanted, request, deps);
@@ -54,14 +53,14 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
   return streamReply('application/x-ndjson', async (sink) => {
     opened.resolve(sink);
-    deps.proxyStreams?.add(stream.report);
+    deps.proxyStreams.add(stream.report);
     const ended = new AbortController();
     const beat = async (): Promise<void> => {
       for (;;) await sleep(deps.clock, SNAPSHOT_HEARTBEAT_MS, ended.signal).then(() => sink.send('{}\n'));
     };
     await Promise.race([following, beat()]).catch((error: unknown) => deps.logger.debug('stream of a proxy has ended', { error }));
     ended.abort();
-    deps.proxyStreams?.delete(stream.report);
+    deps.proxyStreams.delete(stream.report);
   });
 }
 

@@ -14,7 +14,7 @@ export const agentSelfRoutes = [
 
 function self(request: ApiRequest, deps: ApiDeps): Reply {
   const { config } = request;
-  const { build, grpcPorts = config.ports } = deps;
+  const { build, grpcPorts } = deps;
   const body = {
     Config: {
       Datacenter: config.datacenter,

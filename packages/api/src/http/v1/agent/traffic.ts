@@ -21,7 +21,7 @@ async function takeReport(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const report = await readJsonBody(request, trafficReport, { limitBytes: MAX_BODY_BYTES, allowUnknownKeys: true });
   validateTrafficReport(report);
   await withPermissions(request, deps, (authorizer) => authorizeReport(authorizer, report));
-  const meter = deps.traffic?.meterOf(request.token);
+  const meter = deps.traffic.meterOf(request.token);
   if (meter === undefined) throw new LictorError('rate-limited', 'This agent takes no more traffic reports for now');
   meter.add(withInstance(report, { Node: request.config.nodeName }));
   return EMPTY_REPLY;

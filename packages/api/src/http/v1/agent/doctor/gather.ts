@@ -45,7 +45,6 @@ export async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<F
   const readSurvey = async () => {
     requireAccess(await permissions, 'operator', '', 'read');
     requireAccessBelow(await permissions, 'node', '', 'read');
-    if (deps.surveyAgents === undefined) throw new Error('this agent cannot ask the others');
     return deps.surveyAgents();
   };
   const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, schedule] = await Promise.all([
@@ -110,7 +109,7 @@ async function resolvePermissions(reads: ServerReads, request: ApiRequest, deps:
   if (!config.aclEnabled) return allowAll;
   const known = reads.hasLeader
     ? await confirmToken(token, deps).catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : undefined))
-    : deps.rights?.peek(token);
+    : deps.permissions?.peek(token);
   if (known !== undefined) return known;
   const resolved = await reads.read('ACL.ResolveToken', { datacenter: config.datacenter }).catch((error: unknown) => {
     if (isDenial(error)) throw error;

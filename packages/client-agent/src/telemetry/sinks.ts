@@ -1,11 +1,9 @@
 import type { Writable } from 'node:stream';
-import { type Clock, type HostPort, type Logger, parseHostPort } from '@lictor/base';
+import { type Clock, type Logger, parseHostPort } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
-import { openUnixDatagrams } from '../unix-datagrams.ts';
-import { Link, openTcp, openUdp } from './links.ts';
+import { dogstatsdDialect, Link, type MetricsSink, openTcp, openUdp, PLAIN_DIALECT, StatsdSink } from '@lictor/telemetry';
 import { OtlpSink } from './otlp.ts';
-import { combineSinks, type MetricsSink } from './sink.ts';
-import { dogstatsdDialect, PLAIN_DIALECT, StatsdSink } from './statsd.ts';
+import { openUnixDatagrams } from './unix-datagrams.ts';
 
 const UNIX = 'unix://';
 
@@ -42,7 +40,12 @@ export function openSinks(config: RuntimeConfig, hostname: string, clock: Clock,
   return sinks.length === 0 ? undefined : combineSinks(sinks);
 }
 
-/** Opens a statsd sink over UDP without an agent's configuration, for the dataplane. With `tags` it speaks DogStatsD. */
-export function openStatsdSink(address: HostPort, tags: readonly string[] | undefined, clock: Clock, logger: Logger): MetricsSink {
-  return new StatsdSink(new Link(() => openUdp(address, clock), clock, logger), tags ? dogstatsdDialect(tags) : PLAIN_DIALECT, clock);
+function combineSinks(sinks: readonly MetricsSink[]): MetricsSink {
+  return {
+    gauge: (...measurement) => sinks.forEach((sink) => sink.gauge(...measurement)),
+    count: (...measurement) => sinks.forEach((sink) => sink.count(...measurement)),
+    sample: (...measurement) => sinks.forEach((sink) => sink.sample(...measurement)),
+    flush: async () => void (await Promise.all(sinks.map((sink) => sink.flush()))),
+    close: () => sinks.forEach((sink) => sink.close()),
+  };
 }

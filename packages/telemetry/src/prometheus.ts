@@ -1,7 +1,27 @@
 import type { MetricLabels } from '@lictor/base';
 import { prometheusHeader, prometheusName, prometheusSample } from '@lictor/base/telemetry';
-import type { KnownMetric, MetricKind } from './catalog.ts';
 import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from './series.ts';
+
+/**
+ * Counters and samples start at 0. A gauge is of one of three kinds:
+ *
+ * - `level`: 0 is true until the first change, as for open connections.
+ * - `reading`: it is NaN until it has been measured, because 0 would be a false report, as for the validity of a certificate.
+ * - `leader-reading`: a reading that only a leader renews. It returns to NaN when it has not been set for the retention time.
+ */
+export type MetricKind = 'counter' | 'sample' | 'level' | 'reading' | 'leader-reading';
+
+/** A metric whose series Prometheus gets before their first event. docs/reference/metrics.md describes each one. */
+export interface KnownMetric {
+  /** The dotted name without the prefix. */
+  readonly name: string;
+  readonly kind: MetricKind;
+  /**
+   * The labels of each series that exists from the start; empty when only an event shows their values. Series `per-peer` also begin with
+   * their first event, and they expire, because peers and services come and go.
+   */
+  readonly series: readonly MetricLabels[] | 'per-peer';
+}
 
 interface Series extends SeriesId {
   readonly kind: 'gauge' | 'counter' | 'summary';

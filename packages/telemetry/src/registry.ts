@@ -1,8 +1,6 @@
-import type { MetricsView } from '@lictor/api/internal';
 import type { Clock, MetricLabels, Metrics, Timer } from '@lictor/base';
-import type { KnownMetric } from './catalog.ts';
 import { Interval, type IntervalJson } from './interval.ts';
-import { PrometheusStore } from './prometheus.ts';
+import { type KnownMetric, PrometheusStore } from './prometheus.ts';
 
 export interface RegistryOptions {
   readonly prefix: string;
@@ -26,12 +24,19 @@ export interface MetricsForward {
   sample(name: string, value: number, labels: MetricLabels | undefined): void;
 }
 
+/** Pushes measurements to a server. A slow or absent server never delays the agent. */
+export interface MetricsSink extends MetricsForward {
+  /** Sends the buffered measurements. It never rejects. */
+  flush(): Promise<void>;
+  close(): void;
+}
+
 export const INTERVAL_MS = 10_000;
 /** The intervals of one minute. */
 const KEPT_INTERVALS = 6;
 
-/** The agent's metrics in go-metrics' model: intervals of 10 s, which are kept for a minute, and totals for Prometheus. */
-export class MetricsRegistry implements Metrics, MetricsView {
+/** The metrics of a process in go-metrics' model: intervals of 10 s, which are kept for a minute, and totals for Prometheus. */
+export class MetricsRegistry implements Metrics {
   readonly #options: RegistryOptions;
   #filter: PrefixFilter;
   readonly #prometheus: PrometheusStore | undefined;

@@ -1,6 +1,6 @@
-import type { Clock, MetricLabels, Timer } from '@lictor/base';
-import type { Link } from './links.ts';
-import type { MetricsSink } from './sink.ts';
+import type { Clock, HostPort, Logger, MetricLabels, Timer } from '@lictor/base';
+import type { MetricsSink } from './registry.ts';
+import { Link, openUdp } from './links.ts';
 
 const FLUSH_MS = 100;
 /** A packet that fits into one Ethernet frame. */
@@ -93,4 +93,9 @@ export class StatsdSink implements MetricsSink {
     this.#pending = '';
     this.#pendingBytes = 0;
   }
+}
+
+/** Opens a statsd sink over UDP without an agent's configuration, for the dataplane. With `tags` it speaks DogStatsD. */
+export function openStatsdSink(address: HostPort, tags: readonly string[] | undefined, clock: Clock, logger: Logger): MetricsSink {
+  return new StatsdSink(new Link(() => openUdp(address, clock), clock, logger), tags ? dogstatsdDialect(tags) : PLAIN_DIALECT, clock);
 }

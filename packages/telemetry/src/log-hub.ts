@@ -1,4 +1,3 @@
-import type { LogStream } from '@lictor/api/internal';
 import type { Clock, LogFields, Logger, LogLevel } from '@lictor/base';
 import { escapeControls, formatLogText, formatLogTime, jsonFields, type LogRecord } from '@lictor/base/telemetry';
 import { pino } from 'pino';
@@ -30,8 +29,8 @@ export interface LogHubOptions {
 const QUEUE_LINES = 512;
 const SEVERITY: Readonly<Record<LogLevel, number>> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 };
 
-/** The agent's log. Its writers share one level, which a reload can change; each live subscriber has its own level and format. */
-export class LogHub implements LogStream {
+/** The log of a process. Its writers share one level, which a reload can change; each live subscriber has its own level and format. */
+export class LogHub {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #writers: readonly LogWriter[];
   readonly #json: boolean;

@@ -1,10 +1,8 @@
 import { Writable } from 'node:stream';
 import { silentLogger } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
-import { startServer } from '@lictor/test-kit';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Link, MAX_UNSENT_BYTES, RECONNECT_MS } from './links.ts';
-import { OtlpSink } from './otlp.ts';
 import { type Dialect, dogstatsdDialect, PLAIN_DIALECT, StatsdSink } from './statsd.ts';
 
 function createLink(reads = true) {
@@ -78,32 +76,5 @@ describe('a link', () => {
     for (let count = 0; count < 2000; count++) link.send('x'.repeat(1024));
     expect(streams[0]?.writableLength).toBe(MAX_UNSENT_BYTES);
     expect(warn).toHaveBeenCalledOnce();
-  });
-});
-
-describe('OTLP', () => {
-  it('makes up for a failed export, and does not repeat a gauge that has arrived', async () => {
-    const statuses = [503];
-    const server = await startServer((_request, response) => response.writeHead(statuses.shift() ?? 200).end());
-    onTestFinished(() => server.close());
-    const clock = new FakeClock();
-    const collector = { url: new URL(`http://${server.address}/v1/metrics`), headers: {} };
-    const sink = new OtlpSink({ collector, intervalMs: 1000, resource: {} }, clock, silentLogger);
-    sink.gauge('consul.host.g', 0.5, undefined, 'consul.g');
-    sink.count('consul.c', 2, undefined);
-    await sink.flush();
-    sink.count('consul.c', 3, undefined);
-    sink.sample('consul.s', 7, undefined);
-    await clock.advance(1000);
-    await sink.flush();
-    sink.close();
-    const totals = [
-      { name: 'consul.c', sum: { isMonotonic: true, dataPoints: [{ asDouble: 5 }] } },
-      { name: 'consul.s', histogram: { dataPoints: [{ count: '1', sum: 7 }] } },
-    ];
-    const exports = [[{ name: 'consul.g', gauge: { dataPoints: [{ asDouble: 0.5 }] } }, ...totals], totals];
-    expect(server.requests.slice(1).map(({ body }): unknown => JSON.parse(body))).toMatchObject(
-      exports.map((metrics) => ({ resourceMetrics: [{ scopeMetrics: [{ metrics }] }] })),
-    );
   });
 });

@@ -1,8 +1,7 @@
 import type { Clock, Logger, MetricLabels, Timer } from '@lictor/base';
 import { type Attributes, type Collector, encodeMetrics, Histogram, type Metric, OtlpClient } from '@lictor/base/telemetry';
 import { tlsOptionsForUrl } from '@lictor/pki/internal';
-import { MAX_SERIES, type SeriesId, seriesId, seriesKey } from '../series.ts';
-import type { MetricsSink } from './sink.ts';
+import { MAX_SERIES, type MetricsSink, type SeriesId, seriesId, seriesKey } from '@lictor/telemetry';
 
 export interface OtlpSinkOptions {
   readonly collector: Collector;
