@@ -4,6 +4,7 @@ import type { ConfigEntry } from '@lictor/protocol/internal';
 import { authenticate, DISCARD, type HttpRequest, InboundRules, RequestNotes } from '@lictor/traffic/internal';
 import { assert, describe, expect, it } from 'vitest';
 import { Callee, denyWeb, fromWeb, probe } from '../testing/callee.ts';
+import { logged } from '../testing/logs.ts';
 
 const defaults = (fields: object): ConfigEntry => parseConfigEntry({ Kind: 'service-defaults', Name: 'api', ...fields });
 
@@ -190,4 +191,13 @@ describe('rate limits', () => {
     expect(await statuses(callee, ['/', '/'])).toEqual([200, 200]);
     expect(callee.log.lines.filter(({ message }) => message === 'ignoring an unusable setting')).toHaveLength(1);
   });
+});
+
+it('keeps the former rate limits when the new ones are unusable', async () => {
+  const defaults = parseConfigEntry({ Kind: 'service-defaults', Name: 'api', RateLimits: { InstanceLevel: { RequestsPerSecond: 1 } } });
+  const callee = await Callee.start({ ServiceDefaults: defaults });
+  expect((await callee.call('/')).status).toBe(200);
+  callee.set({ ServiceDefaults: { ...defaults, RateLimits: { InstanceLevel: { Routes: [{ PathRegex: '(', RequestsPerSecond: 9 }] } } } });
+  await logged(callee.log, 'ignoring unusable rate limits');
+  expect((await callee.call('/')).status).toBe(429);
 });

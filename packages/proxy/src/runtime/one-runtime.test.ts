@@ -188,3 +188,16 @@ describe("a sidecar's TCP upstream", () => {
     await closed(socket);
   });
 });
+
+it('says once that its certificate is overdue, and once that it has expired', async () => {
+  const callee = await Callee.start();
+  const nowMs = callee.clock.now();
+  callee.update({
+    Leaf: await callee.harness.authority.issue({ service: 'api', notBeforeMs: nowMs - 1_000_000, notAfterMs: nowMs + 30_000 }),
+  });
+  await callee.clock.advance(60_000);
+  expect(callee.log.lines.filter(({ message }) => message.startsWith('certificate '))).toMatchObject([
+    { level: 'warn', message: 'certificate should have been renewed' },
+    { level: 'error', message: 'certificate expired: refusing new connections' },
+  ]);
+});

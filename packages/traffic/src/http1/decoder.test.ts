@@ -2,7 +2,7 @@ import { createServer, METHODS } from 'node:http';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { HttpRequest } from '../http/exchange.ts';
 import { type HeaderList, removeHeader } from '../http/headers.ts';
 import { CALLER } from '../http/testing/peers.ts';
@@ -149,3 +149,14 @@ function withoutFraming(headers: HeaderList): HeaderList {
   removeHeader(rest, 'transfer-encoding');
   return rest;
 }
+
+it("passes on a handler's bug instead of blaming the message", () => {
+  const onInvalid = vi.fn();
+  const onHead = (): never => {
+    throw new TypeError('a bug');
+  };
+  const decoder = new Decoder({ onHead, onInvalid, onBody: vi.fn(), onBodyEnd: vi.fn() }, REQUESTS, () => 1024);
+  decoder.expectHead();
+  expect(() => decoder.push(Buffer.from('GET / HTTP/1.1\r\n\r\n'))).toThrow('a bug');
+  expect(onInvalid).not.toHaveBeenCalled();
+});

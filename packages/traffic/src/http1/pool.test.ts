@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { failureReply } from '../http/local-reply.ts';
 import type { Dial } from '../http/exchange.ts';
+import { failureReply } from '../http/local-reply.ts';
 import { GET, OK, poolToRawServer, SWITCHED, UPGRADE, when } from './testing/peers.ts';
 
 const GIVEN_UP = { kind: 'cancelled', reason: 'given up' } as const;
@@ -151,4 +151,13 @@ describe('an HTTP/1 pool', () => {
     expect(await server.readAll()).toBe(`${UPGRADE}bye`);
     await when(() => clock.pendingTimers === 0);
   });
+});
+
+it('sends no byte of an upgrade before the server has switched protocols', async () => {
+  const { send, peer } = await poolToRawServer();
+  const { body, response } = send({ upgrade: 'websocket', hasBody: true });
+  const server = await peer(0);
+  body.write(Buffer.from('too early'));
+  expect(response.failure).toEqual({ kind: 'cancelled', reason: 'invalid request: data before the switch of protocols' });
+  expect(await server.readAll()).not.toContain('too early');
 });

@@ -222,3 +222,10 @@ describe('the time limits of a served HTTP/1 connection', () => {
     expect(sink.failure?.kind).toBe('cancelled');
   });
 });
+
+it('refuses a request with more than 256 connection options', async () => {
+  const { client, calls } = await serveRawClient();
+  client.send(`GET / HTTP/1.1\r\nhost: api\r\nconnection: ${'a,'.repeat(256)}a\r\n\r\n`);
+  expect(await client.readAll()).toMatch(/^HTTP\/1.1 431 .*more than 256 connection options/s);
+  expect(calls).toEqual([]);
+});

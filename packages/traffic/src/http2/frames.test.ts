@@ -6,6 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { replyLocally } from '../http/local-reply.ts';
 import { listenForTest, Recorder, requestOf } from '../http/testing/peers.ts';
 import { CANCEL, END_STREAM_FLAG, INTERNAL_ERROR, NO_ERROR } from './core/frame.ts';
+import { HpackEncoder } from './core/hpack-encoder.ts';
+import { serveFramePeer } from './testing/frame-peer.ts';
 import {
   CLIENT_PREFACE,
   DATA,
@@ -75,4 +77,27 @@ describe.each(['together', 'one by one'])('any two frames that arrive %s after a
         expect(await response.outcome).toMatch(/^(complete|reset|refused|connect)$/);
       }
   });
+});
+
+it('resets a stream whose response ends without a head', async () => {
+  const { client, calls } = await serveFramePeer((_, response) => response.end());
+  await client.send([frame(HEADERS, WHOLE_MESSAGE, 1, GET)]);
+  expect([client.resets, calls[0]?.body.failure?.kind]).toEqual([[[1, INTERNAL_ERROR]], 'reset']);
+});
+
+it('resets a stream whose trailers exceed 96 KiB, and keeps the connection', async () => {
+  const { client, calls } = await serveFramePeer();
+  const trailers = new HpackEncoder().encode(Array.from({ length: 50 }, () => ['x', 'y'.repeat(2000)]).flat());
+  await client.send([frame(HEADERS, HEAD_ONLY, 1, GET), frame(HEADERS, WHOLE_MESSAGE, 1, Buffer.from(trailers, 'latin1'))]);
+  expect(calls[0]?.body).toMatchObject({ isComplete: false, failure: { reason: 'the trailers of the request are too large' } });
+  expect([client.resets, client.goaways]).toEqual([[[1, INTERNAL_ERROR]], []]);
+});
+
+it("passes on a handler's bug instead of blaming the client", async () => {
+  const { client } = await serveFramePeer(() => {
+    throw new TypeError('a bug');
+  });
+  expect(() => client.socket.emit('data', frame(HEADERS, WHOLE_MESSAGE, 1, GET))).toThrow('a bug');
+  await client.send();
+  expect(client.goaways).toEqual([]);
 });

@@ -194,3 +194,14 @@ describe('an HTTP/2 pool', () => {
     expect([send(pool, fields).response.status, pool.sockets]).toEqual([400, []]);
   });
 });
+
+it('closes a connection that is made after its pool has closed', async () => {
+  const { port } = await listenForTest(createServer());
+  const pool = poolFor(port);
+  const response = new Recorder();
+  pool.handle(requestOf(), response);
+  pool.close('no longer needed');
+  const socket = await itemOf(pool.sockets);
+  await closeOf(socket);
+  expect([response.failure, socket.bytesWritten]).toEqual([{ kind: 'connect', reason: 'no longer needed' }, 0]);
+});

@@ -6,11 +6,14 @@ import { seededRandom } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { createTestCa } from '@lictor/pki/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { authenticate, reauthenticate } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
 import { NO_PEER_TRUST } from '../identity/peer-trust.ts';
 import { StreamRegistry } from '../registry/registry.ts';
+import type { DialFailure } from './dial-peer.ts';
 import { type Call, call } from './testing/harness.ts';
 import { snapshotOf, type UpstreamPlan } from './testing/snapshot.ts';
+import type { Handshake } from './transport.ts';
 import { Upstreams } from './upstreams.ts';
 
 const ca = await createTestCa({ nowMs: Date.now() - 3_600_000 });
@@ -142,5 +145,38 @@ describe('connect', () => {
     controller.abort(new Error('enough'));
     await expect(connecting).rejects.toThrow('enough');
     await expect.poll(() => api.status().targets[0]?.activeRequests).toBe(0);
+  });
+});
+
+describe('a handshake', () => {
+  async function prepare() {
+    const started = await start('tcp');
+    const destination = { instance: started.api.instances()[0] ?? expect.unreachable(), connectTimeoutMs: 1000 };
+    const handshake = () =>
+      new Promise<Handshake | DialFailure>((resolve) => started.upstreams.transport.handshake(destination, ['h2'], 1000, resolve));
+    return { ...started, handshake };
+  }
+
+  it('fails when traffic is suspended during it or before it', async () => {
+    const { handshake, registry } = await prepare();
+    const begun = handshake();
+    registry.suspension = 'token refused';
+    const failure = { kind: 'failed', reason: 'token refused' };
+    expect([await begun, await handshake()]).toEqual([failure, failure]);
+  });
+
+  it('refuses its peer when the verification throws, also at a later check', async () => {
+    const outcome = await (await prepare()).handshake();
+    const { socket, peer } = 'peer' in outcome ? outcome : expect.unreachable();
+    onTestFinished(() => void socket.destroy());
+    const broken = {
+      ...(await credentialsOf('web')),
+      get peers(): never {
+        throw new Error('a bug');
+      },
+    };
+    const refusal = { ok: false, reason: 'a bug' };
+    expect(authenticate(socket, broken, peer.verifiedMs)).toEqual(refusal);
+    expect(reauthenticate(peer, broken, peer.verifiedMs - 1)).toEqual(refusal);
   });
 });
