@@ -33,6 +33,8 @@ export const pointer = <T>(field: Schema<T>): OptionalSchema<T> => tag({ json: '
 export const nullPointer = <T>(field: Schema<T>): OptionalSchema<T> => always(optional(field));
 /** An optional block that takes effect by its presence alone, so that an empty one is not stored (see `config-entry/empty-values.ts`). */
 export const toggle = <T>(field: Schema<T>): OptionalSchema<T> => tag({ isToggle: true }, pointer(field));
+/** A field that filter expressions cannot select. */
+export const unselectable = <S extends Schema<unknown>>(field: S): S => tag({ isSelectable: false }, field);
 
 /** Fields of every config entry. */
 export const commonFields = {
@@ -41,7 +43,7 @@ export const commonFields = {
   Name: string(),
   Meta: record(string()),
   /** Clients that edit an entry send the hash back. It is computed again. */
-  Hash: integer(),
-  CreateIndex: integer(),
-  ModifyIndex: integer(),
+  Hash: unselectable(integer()),
+  CreateIndex: unselectable(integer()),
+  ModifyIndex: unselectable(integer()),
 };

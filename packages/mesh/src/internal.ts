@@ -31,7 +31,7 @@ export { unquote } from './filter/parse-value.ts';
 export * from './intention/index.ts';
 export { intentionPrecedence } from './intention/precedence.ts';
 export * from './observed-traffic/index.ts';
-export { joinProblems, META_MAX_PAIRS } from './problems.ts';
+export { type FieldPath, type FieldProblem, fieldProblemsOf, joinProblems, META_MAX_PAIRS } from './problems.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
 export { escapeFormat, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
 export * from './proxy-settings/index.ts';

@@ -89,6 +89,7 @@ describe('the spec of a config entry', () => {
     ],
     ['IngressGateway', { listeners: [{ port: 80 }] }, 'spec.listeners: '],
     ['TerminatingGateway', { services: [{}] }, 'spec.services: '],
+    ['ServiceDefaults', { balanceInboundConnections: 'MutualTLSMode' }, 'spec.balanceInboundConnections: '],
     ['JWTProvider', {}, 'spec.jsonWebKeySet: '],
   ])('names the field of a bad %s: %j', (kind, spec, start) => {
     expect(read(kind, spec).problems?.map((problem) => problem.slice(0, start.length))).toEqual([start]);

@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import { configEntryTypeOf, parseConfigEntry, validateExtensions } from '@lictor/mesh/internal';
+import { configEntryTypeOf, fieldProblemsOf, parseConfigEntry, validateExtensions } from '@lictor/mesh/internal';
 import { type ConfigEntryKind, DecodeError, LictorError, schema } from '@lictor/protocol/internal';
 import { locateProblems } from './entry-problems.ts';
 import type { EntryResourceKind, Resource } from './kinds.ts';
@@ -131,6 +131,6 @@ function findEntryProblems(kind: ConfigEntryKind, entry: Fields): string[] {
     return [];
   } catch (error) {
     if (!(error instanceof LictorError)) throw error;
-    return error.cause instanceof DecodeError ? describeFaults(error.cause) : locateProblems(kind, entry, error.message);
+    return error.cause instanceof DecodeError ? describeFaults(error.cause) : locateProblems(kind, entry, fieldProblemsOf(error));
   }
 }

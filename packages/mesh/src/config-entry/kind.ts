@@ -2,8 +2,8 @@ import { type ConfigEntryKind, schema } from '@lictor/protocol/internal';
 import { withoutEmptyBlocks } from './empty-values.ts';
 
 /** The fields and rules of one kind of config entry. */
-export interface KindRules<T> {
-  readonly kind: ConfigEntryKind;
+interface KindRules<Kind, T> {
+  readonly kind: Kind;
   readonly schema: schema.Schema<T>;
   /** Fills in defaults, in place. @throws LictorError for what cannot be normalised */
   readonly normalise?: (entry: T) => void;
@@ -13,39 +13,25 @@ export interface KindRules<T> {
   readonly fixedName?: string;
 }
 
-/** A kind of config entry without its type parameter: it converts input to the stored form. */
-export interface KindDefinition {
-  readonly kind: ConfigEntryKind;
-  readonly fixedName?: string;
+/** A kind of config entry, which converts decoded input to the stored form. */
+export interface KindDefinition<Kind = ConfigEntryKind, T = unknown> extends Omit<KindRules<Kind, T>, 'normalise' | 'validate'> {
   /** What the kind's schema decodes to. */
   readonly type: schema.SchemaType;
   /** Converts a value of `type` to the stored form, without normalising or validating it. */
   store(entry: unknown): Readonly<Record<string, unknown>>;
-  /**
-   * Decodes, normalises and validates.
-   * @throws DecodeError when `decodeWith` does; LictorError `rejected`
-   */
-  parse(decodeWith: <T>(as: schema.Schema<T>) => T): Readonly<Record<string, unknown>>;
-  /** Only decodes, to check the types of all fields. @throws DecodeError when `decodeWith` does */
-  read(decodeWith: <T>(as: schema.Schema<T>) => T): void;
+  /** Normalises and validates a decoded entry, and converts it to the stored form. @throws LictorError `rejected` */
+  accept(entry: T): Readonly<Record<string, unknown>>;
 }
 
-export function defineKind<T>(rules: KindRules<T>): KindDefinition {
+export function defineKind<Kind extends ConfigEntryKind, T>(rules: KindRules<Kind, T>): KindDefinition<Kind, T> {
   const encode = schema.encoder(rules.schema);
   const type = schema.typeOf(rules.schema);
   const store = (entry: unknown): Record<string, unknown> =>
     encode(withoutEmptyBlocks(type, entry, ({ isToggle = false }) => isToggle) as schema.Immutable<T>) as Record<string, unknown>;
-  return {
-    kind: rules.kind,
-    type,
-    store,
-    ...(rules.fixedName !== undefined && { fixedName: rules.fixedName }),
-    read: (decodeWith) => void decodeWith(rules.schema),
-    parse: (decodeWith) => {
-      const entry = decodeWith(rules.schema);
-      rules.normalise?.(entry);
-      rules.validate(withoutEmptyBlocks(type, entry, () => true));
-      return store(entry);
-    },
+  const accept = (entry: T): Record<string, unknown> => {
+    rules.normalise?.(entry);
+    rules.validate(withoutEmptyBlocks(type, entry, () => true));
+    return store(entry);
   };
+  return { ...rules, type, store, accept };
 }

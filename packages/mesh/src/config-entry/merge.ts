@@ -8,7 +8,7 @@ import {
   upstream,
   WILDCARD,
 } from '@lictor/protocol/internal';
-import { upstreamKey } from './resolve.ts';
+import { upstreamKey } from './kinds/upstream-config.ts';
 
 /** Merges central configuration into a registration, whose own settings take precedence. The input is not changed. */
 export function mergeServiceConfig(service: NodeService, resolved: ResolvedServiceConfig): NodeService {

@@ -3,10 +3,10 @@ import {
   CONFIG_ENTRY_KINDS,
   type ConfigEntry,
   type ConfigEntryKind,
-  InputError,
   decode,
   DecodeError,
   type DecodeOptions,
+  InputError,
   type InputPlace,
   joinInputErrors,
   LictorError,
@@ -15,7 +15,7 @@ import {
   withHint,
 } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
-import { joinProblems, quote, rejected } from '../problems.ts';
+import { fieldProblemsOf, joinProblems, quote, rejected } from '../problems.ts';
 import { isAbsentMember } from './empty-values.ts';
 import type { KindDefinition } from './kind.ts';
 import { KINDS } from './kinds/index.ts';
@@ -54,25 +54,16 @@ export function parseWrittenConfigEntry(input: Readonly<Record<string, unknown>>
         const meant = typeof kind === 'string' ? closestTo(kind, CONFIG_ENTRY_KINDS) : undefined;
         throw new InputError(withHint(error.message, meant), source.placeOf(['Kind']), { cause: error });
       }
-      const { file, line, column } = source.placeOf(readNamedField(error.message));
+      const { file, line, column } = source.placeOf(fieldProblemsOf(error)[0]?.path.map(String) ?? []);
       throw new InputError(error.message, { ...(file !== undefined && { file }), line, column }, { cause: error });
     }
     throw joinInputErrors(locateFaults(error.cause, source, describeUnknownKey));
   }
 }
 
-/** Returns the path of the field at the start of a message: `Sources[0].Action must be set to 'allow' or 'deny'`. */
-function readNamedField(message: string): readonly string[] {
-  const path = /^[A-Z]\w*(?:\[\d+\]|\.[A-Z]\w*)+/.exec(message)?.[0] ?? '';
-  return path.match(/\w+/g) ?? [];
-}
-
 function parseEntry(input: Readonly<Record<string, unknown>>, options: DecodeOptions): ConfigEntry {
   const definition = definitionOf(readKind(input));
-  return toEntry(
-    definition,
-    definition.parse((as) => decodeStrictly(as, input, options)),
-  );
+  return toEntry(definition, definition.accept(decodeStrictly(definition.schema, input, options)));
 }
 
 /** Describes the fields of a kind. @throws LictorError for an unknown kind */
@@ -108,7 +99,7 @@ export function isReadableConfigEntry(entry: ConfigEntry): boolean {
   const definition = KINDS.get(entry.Kind);
   if (definition === undefined || typeof entry.Name !== 'string') return false;
   try {
-    definition.read((as) => decode(as, encodeConfigEntry(entry)));
+    decode(definition.schema, encodeConfigEntry(entry));
     return true;
   } catch (error) {
     if (error instanceof DecodeError) return false;

@@ -1,3 +1,4 @@
+import { memoised } from '@lictor/base';
 import {
   type ConfigEntry,
   decode,
@@ -9,7 +10,7 @@ import {
 } from '@lictor/protocol/internal';
 import { type ProxyDefaults, proxyDefaultsSchema } from './kinds/proxy-defaults.ts';
 import { type ServiceDefaults, serviceDefaultsSchema } from './kinds/service-defaults.ts';
-import { type UpstreamConfig, upstreamConfig } from './kinds/upstream-config.ts';
+import { type UpstreamConfig, upstreamConfig, upstreamKey } from './kinds/upstream-config.ts';
 
 export interface ResolveInput {
   /** The proxy's destination service. */
@@ -26,16 +27,17 @@ export interface ResolveInput {
 
 type OpaqueConfig = Record<string, unknown>;
 
-const decodedProxyDefaults = new WeakMap<ConfigEntry, ProxyDefaults>();
-const decodedServiceDefaults = new WeakMap<ConfigEntry, ServiceDefaults>();
+// One entry is used for thousands of instances, and stored entries are immutable.
+const decodeProxyDefaults = memoised((entry: ConfigEntry) => decode(proxyDefaultsSchema, entry));
+const decodeServiceDefaults = memoised((entry: ConfigEntry) => decode(serviceDefaultsSchema, entry));
 
 /**
  * Computes the central configuration of one service. Service-defaults take precedence over proxy-defaults. For each upstream, its own
  * protocol, then this service's upstream defaults, then its overrides apply, as in Consul.
  */
 export function resolveServiceConfig(input: ResolveInput): ResolvedServiceConfig {
-  const global = input.proxyDefaults === null ? undefined : decodeOnce(decodedProxyDefaults, input.proxyDefaults, proxyDefaultsSchema);
-  const own = decodeServiceDefaults(input, input.service);
+  const global = input.proxyDefaults === null ? undefined : decodeProxyDefaults(input.proxyDefaults);
+  const own = serviceDefaultsOf(input, input.service);
   const base = {
     proxyConfig: resolveProxyConfig(global, own),
     meshGateway: { Mode: own?.MeshGateway.Mode || (global?.MeshGateway.Mode ?? '') },
@@ -55,19 +57,9 @@ export function resolveServiceConfig(input: ResolveInput): ResolvedServiceConfig
   return { ...base, upstreamConfigs: needsUpstreams ? resolveUpstreams(input, global, own, base.meshGateway) : {} };
 }
 
-function decodeServiceDefaults(input: ResolveInput, service: string): ServiceDefaults | undefined {
+function serviceDefaultsOf(input: ResolveInput, service: string): ServiceDefaults | undefined {
   const entry = input.serviceDefaults(service);
-  return entry === null ? undefined : decodeOnce(decodedServiceDefaults, entry, serviceDefaultsSchema);
-}
-
-/** Caches decoded entries: one is used for thousands of instances, and stored entries are immutable. */
-function decodeOnce<T>(known: WeakMap<ConfigEntry, T>, entry: ConfigEntry, as: schema.Schema<T>): T {
-  let decoded = known.get(entry);
-  if (decoded === undefined) {
-    decoded = decode(as, entry);
-    known.set(entry, decoded);
-  }
-  return decoded;
+  return entry === null ? undefined : decodeServiceDefaults(entry);
 }
 
 function resolveProxyConfig(global: ProxyDefaults | undefined, own: ServiceDefaults | undefined): OpaqueConfig {
@@ -113,7 +105,7 @@ function resolveUpstreams(
     const globalProtocol = global?.Config.protocol;
     if (typeof globalProtocol === 'string' && globalProtocol !== '') config.protocol = globalProtocol.toLowerCase();
     Object.assign(config, wildcard);
-    const protocol = decodeServiceDefaults(input, name)?.Protocol ?? '';
+    const protocol = serviceDefaultsOf(input, name)?.Protocol ?? '';
     if (protocol !== '') config.protocol = protocol;
     if (meshGateway.Mode !== '') config.mesh_gateway = { ...meshGateway };
     if (defaults !== undefined) mergeInto(config, defaults);
@@ -123,11 +115,6 @@ function resolveUpstreams(
     if (Object.keys(config).length > 0) resolved[name] = config;
   }
   return resolved;
-}
-
-/** The key of an upstream. For services of a peer, the peer's name stands before the service's. */
-export function upstreamKey(name: string, peer: string): string {
-  return peer === '' ? name : `${peer}/${name}`;
 }
 
 function withMeshGateway(config: UpstreamConfig | undefined, mode: string): UpstreamConfig | undefined {

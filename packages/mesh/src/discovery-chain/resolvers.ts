@@ -7,7 +7,9 @@ import {
   parseDuration,
   type ResolverNode,
 } from '@lictor/protocol/internal';
+import { RESOLVER_FIELDS } from '../config-entry/kinds/service-resolver.ts';
 import { quote } from '../problems.ts';
+import { NS_PER_MS } from '../proxy-settings/opaque-config.ts';
 import { ChainError, type ConfigEntryLookup, protocolOf, readEntry, type ResolverEntry, type TargetChange } from './entries.ts';
 import { DEFAULT_CONNECT_TIMEOUT_MS } from './targets.ts';
 
@@ -26,17 +28,6 @@ export interface ChainInput {
 /** Identifies a target. It has either a datacenter or a peer, and the other field is empty. */
 type Place = Required<TargetChange>;
 
-const NS_PER_MS = 1e6;
-const RESOLVER_FIELDS = [
-  'DefaultSubset',
-  'Subsets',
-  'Redirect',
-  'Failover',
-  'ConnectTimeout',
-  'RequestTimeout',
-  'LoadBalancer',
-  'PrioritizeByLocality',
-] as const;
 const NOT_FOR_EXTERNAL = [
   ['Redirect', 'redirects'],
   ['Subsets', 'subsets'],
@@ -71,7 +62,7 @@ export class Resolvers {
       Name: ID,
       Resolver: {
         ConnectTimeout,
-        ...(RESOLVER_FIELDS.every((field) => entry[field] === undefined) && { Default: true }),
+        ...(RESOLVER_FIELDS.every((field) => Reflect.get(entry, field) === undefined) && { Default: true }),
         ...(requestTimeoutMs !== 0 && { RequestTimeout: Math.round(requestTimeoutMs * NS_PER_MS) }),
         Target: ID,
         ...(failovers.length > 0 && { Failover: { Targets: failovers.map((other) => this.#target(other.place, other.entry).ID) } }),

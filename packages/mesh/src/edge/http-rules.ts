@@ -168,5 +168,5 @@ export function findFilterProblem({ Filters, ResponseFilters }: Filtered): strin
     ...each.Remove.map((name) => [name]),
   ]);
   const unusable = fields.find(([name = '', value = '']) => !HTTP_TOKEN.test(name) || /^host$/i.test(name) || /\p{Cc}/u.test(value));
-  return unusable ? `the header ${JSON.stringify(unusable[0])} cannot be modified in this way` : findOwnFilterProblem({ Filters });
+  return unusable ? `the header ${JSON.stringify(unusable[0])} cannot be modified in this way` : findOwnFilterProblem(Filters);
 }

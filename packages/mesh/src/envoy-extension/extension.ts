@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { type ConfigEntry, decode, DecodeError, type Infer } from '@lictor/protocol/internal';
 import { envoyExtensions } from '../config-entry/kinds/common.ts';
-import { joinProblems, quote, rejected } from '../problems.ts';
+import { type FieldProblem, quote, rejectedAt, rejectProblems } from '../problems.ts';
 import { EXTENSION_ARGUMENTS } from './arguments.ts';
 import { parseVersionConstraint } from './version-constraint.ts';
 
@@ -35,20 +35,21 @@ export function parseExtension({ Name: name, Arguments }: WrittenExtension): Env
  */
 export function validateExtensions(entry: ConfigEntry, checkMore: (extension: EnvoyExtension) => void = () => undefined): void {
   const extensions = readExtensions(entry.EnvoyExtensions);
-  if (extensions.length > MAX_EXTENSIONS) throw rejected(`EnvoyExtensions exceeds maximum element count ${MAX_EXTENSIONS}`);
+  if (extensions.length > MAX_EXTENSIONS)
+    throw rejectedAt(['EnvoyExtensions'], `EnvoyExtensions exceeds maximum element count ${MAX_EXTENSIONS}`);
   const problems = extensions.flatMap((written, at) => [
-    ...problemOf(`[${at}].EnvoyVersion`, () => parseVersionConstraint(written.EnvoyVersion)),
-    ...problemOf(`[${at}].ConsulVersion`, () => parseVersionConstraint(written.ConsulVersion)),
-    ...problemOf(`[${at}][${written.Name}]`, () => checkMore(parseExtension(written))),
+    ...problemOf(at, '.EnvoyVersion', () => parseVersionConstraint(written.EnvoyVersion)),
+    ...problemOf(at, '.ConsulVersion', () => parseVersionConstraint(written.ConsulVersion)),
+    ...problemOf(at, `[${written.Name}]`, () => checkMore(parseExtension(written))),
   ]);
-  if (problems.length > 0) throw rejected(joinProblems(problems));
+  rejectProblems(problems);
 }
 
-function problemOf(place: string, check: () => unknown): string[] {
+function problemOf(at: number, place: string, check: () => unknown): FieldProblem[] {
   try {
     check();
     return [];
   } catch (error) {
-    return [`invalid EnvoyExtensions${place}: ${messageOf(error)}`];
+    return [{ path: ['EnvoyExtensions', at], message: `invalid EnvoyExtensions[${at}]${place}: ${messageOf(error)}` }];
   }
 }

@@ -25,7 +25,7 @@ export interface FilterField {
 
 export const STRING: FieldType = { kind: 'string' };
 export const INT: FieldType = { kind: 'int' };
-export const BOOL: FieldType = { kind: 'bool' };
+const BOOL: FieldType = { kind: 'bool' };
 export const STRING_LIST: FieldType = { kind: 'list', item: STRING };
 export const STRING_MAP: FieldType = { kind: 'map', value: STRING };
 
@@ -81,6 +81,7 @@ function toFieldType(type: SchemaType, special: ReadonlyMap<SchemaType, FieldTyp
     case 'boolean':
       return BOOL;
     case 'integer':
+    case 'duration':
       return INT;
     case 'float':
       return { kind: 'float' };

@@ -1,22 +1,10 @@
-import {
-  connectProxyConfig,
-  exposeConfig,
-  flatInstance,
-  healthCheck,
-  meshGatewayConfig,
-  node,
-  nodeService,
-  transparentProxyConfig,
-  typeOf,
-} from '@lictor/protocol/internal';
-import { at, BOOL, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
+import { connectProxyConfig, flatInstance, healthCheck, node, nodeService, typeOf } from '@lictor/protocol/internal';
+import { envoyExtensionSchema } from '../config-entry/kinds/common.ts';
+import { serviceDefaultsSchema } from '../config-entry/kinds/service-defaults.ts';
+import { at, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 
-const envoyExtension = fields({ Name: STRING, Required: BOOL, ConsulVersion: STRING, EnvoyVersion: STRING });
+const envoyExtension = fields(fieldsOf(envoyExtensionSchema));
 const special = new Map([[typeOf(connectProxyConfig.fields.EnvoyExtensions), { kind: 'list', item: envoyExtension } as const]]);
-
-const meshGateway = fields(fieldsOf(meshGatewayConfig));
-const expose = fields(fieldsOf(exposeConfig));
-const transparentProxy = fields(fieldsOf(transparentProxyConfig));
 
 export const nodeFilterType: FilterType = fields({ ...fieldsOf(node), Partition: STRING, PeerName: STRING });
 
@@ -48,15 +36,10 @@ export const checkServiceNodeFilterType: FilterType = fields({
   Checks: { kind: 'list', item: healthCheckFilterType },
 });
 
+const { Datacenter: _datacenter, ...nodeInfo } = nodeFilterType.fields;
 /** NodeInfo: /v1/internal/ui/nodes. */
 export const nodeInfoFilterType: FilterType = fields({
-  ID: STRING,
-  Node: STRING,
-  Partition: STRING,
-  PeerName: STRING,
-  Address: STRING,
-  TaggedAddresses: STRING_MAP,
-  Meta: STRING_MAP,
+  ...nodeInfo,
   Services: { kind: 'list', item: nodeServiceFilterType },
   Checks: { kind: 'list', item: healthCheckFilterType },
 });
@@ -78,45 +61,7 @@ export const intentionFilterType: FilterType = fields({
   Meta: STRING_MAP,
 });
 
-const upstreamLimits = fields({ MaxConnections: INT, MaxPendingRequests: INT, MaxConcurrentRequests: INT });
-const upstreamConfig = fields({
-  Name: STRING,
-  Peer: STRING,
-  EnvoyListenerJSON: STRING,
-  EnvoyClusterJSON: STRING,
-  Protocol: STRING,
-  ConnectTimeoutMs: INT,
-  Limits: upstreamLimits,
-  PassiveHealthCheck: fields({
-    Interval: INT,
-    MaxFailures: INT,
-    EnforcingConsecutive5xx: INT,
-    MaxEjectionPercent: INT,
-    BaseEjectionTime: INT,
-  }),
-  MeshGateway: meshGateway,
-  BalanceOutboundConnections: STRING,
-});
-
-export const serviceDefaultsFilterType: FilterType = fields({
-  Kind: STRING,
-  Name: STRING,
-  Protocol: STRING,
-  Mode: STRING,
-  TransparentProxy: transparentProxy,
-  MutualTLSMode: STRING,
-  MeshGateway: meshGateway,
-  Expose: expose,
-  ExternalSNI: STRING,
-  UpstreamConfig: fields({ Overrides: { kind: 'list', item: upstreamConfig }, Defaults: upstreamConfig }),
-  Destination: fields({ Addresses: STRING_LIST, Port: INT }),
-  MaxInboundConnections: INT,
-  LocalConnectTimeoutMs: INT,
-  LocalRequestTimeoutMs: INT,
-  BalanceInboundConnections: STRING,
-  EnvoyExtensions: { kind: 'list', item: envoyExtension },
-  Meta: STRING_MAP,
-});
+export const serviceDefaultsFilterType: FilterType = fields(fieldsOf(serviceDefaultsSchema));
 
 /** /v1/agent/members. */
 export const agentMemberFilterType: FilterType = fields({

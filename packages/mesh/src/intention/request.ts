@@ -1,5 +1,5 @@
 import { decode, DEFAULT_NAMESPACE, type IntentionRequest, WILDCARD } from '@lictor/protocol/internal';
-import { byteLength, findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
+import { findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
 import { type IntentionSourceFields, intentionSourceSchema } from './entry-schema.ts';
 
 /** The id and time that the API by id adds to a new or updated intention. */
@@ -100,8 +100,9 @@ function findLegacyProblems(request: IntentionRequest): string[] {
     if (value !== WILDCARD && value.includes(WILDCARD))
       problems.push(`${field}: wildcard character '*' cannot be used with partial values`);
   }
-  if (byteLength(request.Description) > META_VALUE_MAX_BYTES) problems.push(`Description exceeds maximum length ${META_VALUE_MAX_BYTES}`);
-  problems.push(...findMetaProblems(request.Meta));
+  if (Buffer.byteLength(request.Description) > META_VALUE_MAX_BYTES)
+    problems.push(`Description exceeds maximum length ${META_VALUE_MAX_BYTES}`);
+  problems.push(...findMetaProblems(request.Meta).map(({ message }) => message));
   if (request.Action !== 'allow' && request.Action !== 'deny') problems.push("Action must be set to 'allow' or 'deny'");
   if (request.Permissions.length > 0) problems.push('Permissions must not be set when using the legacy APIs');
   if (sourceType(request) !== 'consul') problems.push("SourceType must be set to 'consul'");

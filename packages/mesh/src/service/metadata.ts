@@ -1,5 +1,5 @@
 import type { ServiceKind, Weights } from '@lictor/protocol/internal';
-import { byteLength, META_KEY_MAX_BYTES, META_MAX_PAIRS, META_VALUE_MAX_BYTES } from '../problems.ts';
+import { META_KEY_MAX_BYTES, META_MAX_PAIRS, META_VALUE_MAX_BYTES } from '../problems.ts';
 
 const KEY_FORMAT = /^[a-zA-Z0-9_-]+$/;
 const RESERVED_PREFIX = 'consul-';
@@ -29,11 +29,11 @@ function validateMeta(meta: Readonly<Record<string, string>> | null, allowedRese
 function findPairProblem(key: string, value: string, allowedReserved: readonly string[] | undefined): string | undefined {
   if (key === '') return 'Key cannot be blank';
   if (!KEY_FORMAT.test(key)) return 'Key contains invalid characters';
-  if (byteLength(key) > META_KEY_MAX_BYTES) return `Key is too long (limit: ${META_KEY_MAX_BYTES} characters)`;
+  if (Buffer.byteLength(key) > META_KEY_MAX_BYTES) return `Key is too long (limit: ${META_KEY_MAX_BYTES} characters)`;
   if (key.startsWith(RESERVED_PREFIX) && allowedReserved !== undefined && !allowedReserved.includes(key)) {
     return `Key prefix '${RESERVED_PREFIX}' is reserved for internal use`;
   }
-  return byteLength(value) > META_VALUE_MAX_BYTES ? `Value is too long (limit: ${META_VALUE_MAX_BYTES} characters)` : undefined;
+  return Buffer.byteLength(value) > META_VALUE_MAX_BYTES ? `Value is too long (limit: ${META_VALUE_MAX_BYTES} characters)` : undefined;
 }
 
 /** Validates DNS weights; returns Consul's message. Callers prefix `Invalid Weights: `. */

@@ -1,6 +1,6 @@
 import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { findCaProblem } from './certificates.ts';
 import { gatewayJwt } from './common.ts';
@@ -48,7 +48,7 @@ const LISTENER_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0
 const PROTOCOLS = ['http', 'http2', 'grpc', 'tcp'];
 const CERTIFICATE_KINDS = ['file-system-certificate', 'inline-certificate'];
 
-export const apiGateway = defineKind<ApiGateway>({
+export const apiGateway = defineKind({
   kind: 'api-gateway',
   schema: apiGatewaySchema,
   normalise: (entry) => {
@@ -61,15 +61,15 @@ export const apiGateway = defineKind<ApiGateway>({
   },
   validate: (entry) => {
     validateMeta(entry.Meta);
-    validateGatewayLimits(entry.Defaults, 'Defaults: ');
-    if (entry.TLS !== undefined) validateTlsParameters(entry.TLS.TLSMinVersion, entry.TLS.TLSMaxVersion, entry.TLS.CipherSuites);
-    if (entry.Listeners.length === 0) throw rejected('api gateway must have at least one listener');
-    validateNames(entry.Listeners);
-    validateSharedPorts(entry.Listeners);
-    for (const listener of entry.Listeners) {
+    validateAt(['Defaults'], entry.Defaults, (limits) => validateGatewayLimits(limits, 'Defaults: '));
+    validateAt(['TLS'], entry.TLS, validateTlsParameters);
+    if (entry.Listeners.length === 0) throw rejectedAt(['Listeners'], 'api gateway must have at least one listener');
+    validateAt(['Listeners'], entry.Listeners, validateNames);
+    validateAt(['Listeners'], entry.Listeners, validateSharedPorts);
+    validateEach('Listeners', entry.Listeners, (listener) => {
       validateListener(listener);
       validateSds(entry, listener);
-    }
+    });
   },
 });
 
@@ -130,5 +130,5 @@ function validateListener(listener: Listener): void {
     }
     if (certificate.Name === '') throw rejected('certificate reference must have a name');
   }
-  validateTlsParameters(listener.TLS.MinVersion, listener.TLS.MaxVersion, listener.TLS.CipherSuites);
+  validateTlsParameters({ ...listener.TLS, TLSMinVersion: listener.TLS.MinVersion, TLSMaxVersion: listener.TLS.MaxVersion });
 }

@@ -1,4 +1,4 @@
-import { LictorError, type schema } from '@lictor/protocol/internal';
+import { LictorError } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, record, string } from '../../fields.ts';
 import { defineKind } from '../kind.ts';
 import { resourceReference } from './resource-reference.ts';
@@ -9,9 +9,8 @@ const entrySchema = object({
   Listeners: kept(list(object({ Name: kept(string()), Routes: references, Certificates: references }))),
   Services: kept(record(references)),
 });
-export type BoundApiGateway = schema.Infer<typeof entrySchema>;
 
-export const boundApiGateway = defineKind<BoundApiGateway>({
+export const boundApiGateway = defineKind({
   kind: 'bound-api-gateway',
   schema: entrySchema,
   // The leader generates these entries from gateways and routes. Clients can only read them.

@@ -1,32 +1,30 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { messageOf } from '@lictor/base';
-import type { schema } from '@lictor/protocol/internal';
 import { commonFields, kept, object, string } from '../../fields.ts';
-import { rejected } from '../../problems.ts';
+import { quote, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 
 export const certificateSchema = object({ ...commonFields, Certificate: kept(string()), PrivateKey: kept(string()) });
-export type CertificateEntry = schema.Infer<typeof certificateSchema>;
 
 /** Envoy silently rejects shorter RSA keys. */
 const MIN_RSA_BITS = 2048;
 const PEM = /-----BEGIN [A-Z0-9 ]+-----[\s\S]+?-----END [A-Z0-9 ]+-----/;
 
-export const inlineCertificate = defineKind<CertificateEntry>({
+export const inlineCertificate = defineKind({
   kind: 'inline-certificate',
   schema: certificateSchema,
   validate: (entry) => {
     validateMeta(entry.Meta);
     const key = parseKey(entry.PrivateKey);
-    if (!PEM.test(entry.Certificate)) throw rejected('failed to parse certificate PEM');
+    if (!PEM.test(entry.Certificate)) throw rejectedAt(['Certificate'], 'failed to parse certificate PEM');
     const certificate = parseCertificate(entry.Certificate);
-    if (!certificate.checkPrivateKey(key)) throw rejected('tls: private key does not match public key');
+    if (!certificate.checkPrivateKey(key)) throw rejectedAt(['PrivateKey'], 'tls: private key does not match public key');
   },
 });
 
 /** The paths refer to files on the gateway's machine, so the server does not read them. */
-export const fileSystemCertificate = defineKind<CertificateEntry>({
+export const fileSystemCertificate = defineKind({
   kind: 'file-system-certificate',
   schema: certificateSchema,
   validate: (entry) => validateMeta(entry.Meta),
@@ -45,16 +43,16 @@ export function findCaProblem(bundle: string): string | undefined {
 }
 
 function parseKey(pem: string): KeyObject {
-  if (!PEM.test(pem)) throw rejected('failed to parse private key PEM');
+  if (!PEM.test(pem)) throw rejectedAt(['PrivateKey'], 'failed to parse private key PEM');
   let key: KeyObject;
   try {
     key = createPrivateKey(pem);
   } catch {
     // OpenSSL's message may quote its input, and errors must not contain the key.
-    throw rejected('failed to parse private key');
+    throw rejectedAt(['PrivateKey'], 'failed to parse private key');
   }
   if (key.asymmetricKeyType === 'rsa' && (key.asymmetricKeyDetails?.modulusLength ?? 0) < MIN_RSA_BITS) {
-    throw rejected('key length must be at least 2048 bits');
+    throw rejectedAt(['PrivateKey'], 'key length must be at least 2048 bits');
   }
   return key;
 }
@@ -63,6 +61,6 @@ function parseCertificate(pem: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch (error) {
-    throw rejected(`failed to parse certificate: ${messageOf(error)}`);
+    throw rejectedAt(['Certificate'], `failed to parse certificate: ${messageOf(error)}`);
   }
 }

@@ -1,5 +1,5 @@
-import { quote, rejected } from '../../problems.ts';
 import { boolean, kept, list, object, opaque, port, record, string } from '../../fields.ts';
+import { type FieldProblem, quote, rejectedAt } from '../../problems.ts';
 
 export const meshGateway = object({ Mode: string() });
 export const transparentProxy = object({ OutboundListenerPort: port(), DialedDirectly: boolean() });
@@ -17,15 +17,14 @@ export const accessLogs = object({
   JSONFormat: string(),
   TextFormat: string(),
 });
-export const envoyExtensions = list(
-  object({
-    Name: kept(string()),
-    Required: kept(boolean()),
-    Arguments: kept(opaque()),
-    ConsulVersion: kept(string()),
-    EnvoyVersion: kept(string()),
-  }),
-);
+export const envoyExtensionSchema = object({
+  Name: kept(string()),
+  Required: kept(boolean()),
+  Arguments: kept(opaque()),
+  ConsulVersion: kept(string()),
+  EnvoyVersion: kept(string()),
+});
+export const envoyExtensions = list(envoyExtensionSchema);
 export const headerModifiers = object({ Add: record(string()), Set: record(string()), Remove: list(string()) });
 /** The JWT requirement of an API gateway's listener or route, which only Consul Enterprise enforces. */
 export const gatewayJwt = object({ Providers: list(opaque()) });
@@ -34,9 +33,11 @@ const MUTUAL_TLS_MODES = ['', 'strict', 'permissive'];
 
 export function validateMutualTlsMode(mode: string): void {
   if (!MUTUAL_TLS_MODES.includes(mode))
-    throw rejected(`Invalid MutualTLSMode ${quote(mode)}. Must be one of "", "strict", or "permissive".`);
+    throw rejectedAt(['MutualTLSMode'], `Invalid MutualTLSMode ${quote(mode)}. Must be one of "", "strict", or "permissive".`);
 }
 
-export function findExtensionProblems(extensions: readonly { readonly Name: string }[]): string[] {
-  return extensions.flatMap((extension, index) => (extension.Name === '' ? [`invalid EnvoyExtensions[${index}]: Name is required`] : []));
+export function findExtensionProblems(extensions: readonly { readonly Name: string }[]): FieldProblem[] {
+  return extensions.flatMap(({ Name }, at) =>
+    Name === '' ? { path: ['EnvoyExtensions', at], message: `invalid EnvoyExtensions[${at}]: Name is required` } : [],
+  );
 }

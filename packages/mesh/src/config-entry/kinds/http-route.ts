@@ -14,7 +14,7 @@ import {
   string,
   toggle,
 } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { gatewayJwt } from './common.ts';
 import { isDomainName, isHttpMethod, validateMeta } from './meta.ts';
@@ -114,7 +114,7 @@ export const HOSTNAME = /^[\w.-]{0,253}$/;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const HEADER_MATCHES = ['exact', 'prefix', 'regex', 'suffix', 'present'];
 
-export const httpRoute = defineKind<HttpRoute>({
+export const httpRoute = defineKind({
   kind: 'http-route',
   schema: httpRouteSchema,
   normalise: (entry) => {
@@ -124,20 +124,22 @@ export const httpRoute = defineKind<HttpRoute>({
   },
   validate: (entry) => {
     for (const host of entry.Hostnames) {
-      if (!isDomainName(host)) throw rejected(`host ${quote(host)} must be a valid DNS hostname`);
-      if (host.includes('*')) throw rejected(`host ${quote(host)} must not be a wildcard`);
+      if (!isDomainName(host)) throw rejectedAt(['Hostnames'], `host ${quote(host)} must be a valid DNS hostname`);
+      if (host.includes('*')) throw rejectedAt(['Hostnames'], `host ${quote(host)} must not be a wildcard`);
     }
     validateParents(entry.Parents);
     validateMeta(entry.Meta);
-    entry.Rules.forEach((rule, index) => {
+    validateEach('Rules', entry.Rules, (rule, index) => {
       if (rule.Filters.JWT !== undefined) throw rejected('http-route jwt filters are a consul enterprise feature');
-      rule.Services.forEach((item, position) => validateGatewayLimits(item.Limits, `Rule[${index}], Services[${position}], Limits: `));
-      rule.Services.forEach((item, position) => validateBackend(item, `Rule[${index}], Services[${position}]`));
+      validateEach('Services', rule.Services, (item, position) =>
+        validateGatewayLimits(item.Limits, `Rule[${index}], Services[${position}], Limits: `),
+      );
+      validateEach('Services', rule.Services, (item, position) => validateBackend(item, `Rule[${index}], Services[${position}]`));
       validateMirrors(rule, `Rule[${index}], Mirrors`);
       validateRedirect(rule, `Rule[${index}], Redirect`);
-      const problem = [rule, ...rule.Services].map(findOwnFilterProblem).find(Boolean);
+      const problem = [rule, ...rule.Services].map(({ Filters }) => findOwnFilterProblem(Filters)).find(Boolean);
       if (problem !== undefined) throw rejected(`Rule[${index}], ${problem}`);
-      rule.Matches.forEach((item, position) => validateMatch(item, `Rule[${index}], Match[${position}]`));
+      validateEach('Matches', rule.Matches, (item, position) => validateMatch(item, `Rule[${index}], Match[${position}]`));
     });
   },
 });
@@ -151,11 +153,7 @@ function normaliseRule(rule: Rule): void {
 }
 
 /** Checks a rewritten hostname and a CORS filter, whose texts go into headers and regular expressions. */
-export function findOwnFilterProblem({
-  Filters: { URLRewrite, CORS },
-}: {
-  readonly Filters: Partial<Rule['Filters']>;
-}): string | undefined {
+export function findOwnFilterProblem({ URLRewrite, CORS }: Partial<Rule['Filters']>): string | undefined {
   const { Hostname = '' } = URLRewrite ?? {};
   if (!HOSTNAME.test(Hostname)) return `URLRewrite, Hostname ${quote(Hostname)} must be a DNS hostname without a port`;
   if (CORS === undefined) return undefined;

@@ -1,3 +1,4 @@
+import type { Infer } from '@lictor/protocol/internal';
 import type { KindDefinition } from '../kind.ts';
 import { apiGateway } from './api-gateway.ts';
 import { boundApiGateway } from './bound-api-gateway.ts';
@@ -16,24 +17,27 @@ import { serviceSplitter } from './service-splitter.ts';
 import { tcpRoute } from './tcp-route.ts';
 import { terminatingGateway } from './terminating-gateway.ts';
 
-export const KINDS: ReadonlyMap<string, KindDefinition> = new Map(
-  [
-    serviceDefaults,
-    proxyDefaults,
-    serviceRouter,
-    serviceSplitter,
-    serviceResolver,
-    serviceIntentions,
-    mesh,
-    ingressGateway,
-    terminatingGateway,
-    exportedServices,
-    apiGateway,
-    boundApiGateway,
-    httpRoute,
-    tcpRoute,
-    inlineCertificate,
-    fileSystemCertificate,
-    jwtProvider,
-  ].map((definition) => [definition.kind, definition]),
-);
+const DEFINITIONS = [
+  serviceDefaults,
+  proxyDefaults,
+  serviceRouter,
+  serviceSplitter,
+  serviceResolver,
+  serviceIntentions,
+  mesh,
+  ingressGateway,
+  terminatingGateway,
+  exportedServices,
+  apiGateway,
+  boundApiGateway,
+  httpRoute,
+  tcpRoute,
+  inlineCertificate,
+  fileSystemCertificate,
+  jwtProvider,
+] as const;
+
+export const KINDS = new Map<string, KindDefinition>(DEFINITIONS.map((definition) => [definition.kind, definition]));
+
+/** What the schema of each kind decodes to. */
+export type DecodedEntries = { [Each in (typeof DEFINITIONS)[number] as Each['kind']]: Infer<Each['schema']> };

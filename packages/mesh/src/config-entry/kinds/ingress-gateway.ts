@@ -1,11 +1,11 @@
 import { foldName, type schema } from '@lictor/protocol/internal';
 import { commonFields, integer, kept, list, object, pointer, port, record, string } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { invalidField, quote, rejected, rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { isDomainName, isHttpLike, validateMeta } from './meta.ts';
 import { gatewayServiceTls, gatewayTls, validateTlsParameters } from './tls-parameters.ts';
-import { passiveHealth } from './upstream-config.ts';
+import { passiveHealthCheck } from './upstream-config.ts';
 
 const service = object({
   Name: kept(string()),
@@ -16,7 +16,7 @@ const service = object({
   MaxConnections: integer(),
   MaxPendingRequests: integer(),
   MaxConcurrentRequests: integer(),
-  PassiveHealthCheck: pointer(passiveHealth),
+  PassiveHealthCheck: pointer(passiveHealthCheck),
   Meta: record(string()),
 });
 
@@ -29,7 +29,7 @@ export const ingressGatewaySchema = object({
       MaxConnections: kept(integer()),
       MaxPendingRequests: kept(integer()),
       MaxConcurrentRequests: kept(integer()),
-      PassiveHealthCheck: pointer(passiveHealth),
+      PassiveHealthCheck: pointer(passiveHealthCheck),
     }),
   ),
 });
@@ -37,7 +37,10 @@ export type IngressGateway = schema.Infer<typeof ingressGatewaySchema>;
 type Listener = IngressGateway['Listeners'][number];
 type IngressService = Listener['Services'][number];
 
-export const ingressGateway = defineKind<IngressGateway>({
+/** The sentences name a listener by its port, so the path ends at the list. */
+const LISTENERS = ['Listeners'];
+
+export const ingressGateway = defineKind({
   kind: 'ingress-gateway',
   schema: ingressGatewaySchema,
   normalise: (entry) => {
@@ -45,10 +48,10 @@ export const ingressGateway = defineKind<IngressGateway>({
   },
   validate: (entry) => {
     validateMeta(entry.Meta);
-    validateTls(entry.TLS);
+    validateAt(['TLS'], entry.TLS, validateTlsParameters);
     const ports = new Set<number>();
     for (const listener of entry.Listeners) {
-      if (ports.has(listener.Port)) throw rejected(`port ${listener.Port} declared on two listeners`);
+      if (ports.has(listener.Port)) throw rejectedAt(LISTENERS, `port ${listener.Port} declared on two listeners`);
       ports.add(listener.Port);
       validateListener(entry, listener);
     }
@@ -58,39 +61,32 @@ export const ingressGateway = defineKind<IngressGateway>({
 function validateListener(entry: IngressGateway, listener: Listener): void {
   const where = `(listener on port ${listener.Port})`;
   if (listener.Protocol !== 'tcp' && !isHttpLike(listener.Protocol)) {
-    throw rejected(`protocol must be 'tcp', 'http', 'http2', or 'grpc'. '${listener.Protocol}' is an unsupported protocol`);
+    throw rejectedAt(LISTENERS, `protocol must be 'tcp', 'http', 'http2', or 'grpc'. '${listener.Protocol}' is an unsupported protocol`);
   }
-  if (listener.Services.length === 0) throw rejected(`No service declared for listener with port ${listener.Port}`);
+  if (listener.Services.length === 0) throw rejectedAt(LISTENERS, `No service declared for listener with port ${listener.Port}`);
   if (!isHttpLike(listener.Protocol) && listener.Services.length > 1) {
-    throw rejected(`Multiple services per listener are only supported for L7 protocols, 'http', 'grpc' and 'http2' ${where}`);
+    throw rejectedAt(LISTENERS, `Multiple services per listener are only supported for L7 protocols, 'http', 'grpc' and 'http2' ${where}`);
   }
-  if (listener.TLS !== undefined) validateTls(listener.TLS);
+  validateAt(LISTENERS, listener.TLS, validateTlsParameters);
   const hosts = new Set<string>();
   const names = new Set<string>();
   for (const item of listener.Services) {
-    validateService(item, listener, where);
-    if (names.has(foldName(item.Name))) throw rejected(`Service ${item.Name} cannot be added multiple times ${where}`);
+    validateAt(LISTENERS, item, () => validateService(item, listener, where));
+    if (names.has(foldName(item.Name))) throw rejectedAt(LISTENERS, `Service ${item.Name} cannot be added multiple times ${where}`);
     names.add(foldName(item.Name));
     validateSds(entry, listener, item);
     for (const host of item.Hosts) {
-      if (hosts.has(host)) throw rejected(`Hosts must be unique within a specific listener ${where}`);
+      if (hosts.has(host)) throw rejectedAt(LISTENERS, `Hosts must be unique within a specific listener ${where}`);
       hosts.add(host);
-      validateHost(entry.TLS.Enabled, host);
+      validateAt(LISTENERS, host, () => validateHost(entry.TLS.Enabled, host));
     }
   }
 }
 
 function validateService(item: IngressService, listener: Listener, where: string): void {
   if (listener.Protocol === 'tcp') {
-    for (const [side, modifiers] of [
-      ['request', item.RequestHeaders],
-      ['response', item.ResponseHeaders],
-    ] as const) {
-      if (modifiers === undefined) continue;
-      throw rejected(
-        `${side} headers only valid for http, http2 and grpc protocols (service ${quote(item.Name)} on listener on port ${listener.Port})`,
-      );
-    }
+    const side = item.RequestHeaders ? 'request' : item.ResponseHeaders && 'response';
+    if (side) throw rejected(`${side} headers only valid for http, http2 and grpc protocols ${placeOf(item, listener)}`);
     if (item.Name === '*') throw rejected(`Wildcard service name is only valid for protocol = 'http' ${where}`);
     if (item.Hosts.length > 0)
       throw rejected(`Associating hosts to a service is not supported for the ${listener.Protocol} protocol ${where}`);
@@ -107,17 +103,23 @@ function validateSds(entry: IngressGateway, listener: Listener, item: IngressSer
   const hasCluster = (own?.ClusterName ?? '') !== '';
   const hasCert = (own?.CertResource ?? '') !== '';
   const where = `(listener on port ${listener.Port})`;
-  if (!hasGatewayCluster && hasGatewayCert) throw rejected('TLS.SDS.ClusterName is required if CertResource is set');
+  if (!hasGatewayCluster && hasGatewayCert) throw invalidField(['TLS', 'SDS', 'ClusterName'], 'is required if CertResource is set');
   if (hasGatewayCluster && !hasGatewayCert && !hasCert)
-    throw rejected(`TLS.SDS.CertResource is required if ClusterName is set for gateway ${where}`);
-  if (hasCluster && !hasCert) throw rejected(`TLS.SDS.CertResource is required if ClusterName is set for listener ${where}`);
-  if (hasCert && !hasCluster && !hasGatewayCluster) throw rejected(`TLS.SDS.ClusterName is required if CertResource is set ${where}`);
+    throw invalidField(['TLS', 'SDS', 'CertResource'], `is required if ClusterName is set for gateway ${where}`);
+  if (hasCluster && !hasCert) throw invalidField(['TLS', 'SDS', 'CertResource'], `is required if ClusterName is set for listener ${where}`);
+  if (hasCert && !hasCluster && !hasGatewayCluster)
+    throw invalidField(['TLS', 'SDS', 'ClusterName'], `is required if CertResource is set ${where}`);
   const serviceSds = item.TLS?.SDS;
   if (serviceSds === undefined || serviceSds.CertResource === '') return;
-  const place = `(service ${quote(item.Name)} on listener on port ${listener.Port})`;
-  if (item.Hosts.length === 0) throw rejected(`A service specifying TLS.SDS.CertResource must have at least one item in Hosts ${place}`);
+  const place = placeOf(item, listener);
+  if (item.Hosts.length === 0)
+    throw rejectedAt(LISTENERS, `A service specifying TLS.SDS.CertResource must have at least one item in Hosts ${place}`);
   if (serviceSds.ClusterName === '' && !hasCluster && !hasGatewayCluster)
-    throw rejected(`TLS.SDS.ClusterName is required if CertResource is set ${place}`);
+    throw invalidField(['TLS', 'SDS', 'ClusterName'], `is required if CertResource is set ${place}`);
+}
+
+function placeOf({ Name }: IngressService, { Port }: Listener): string {
+  return `(service ${quote(Name)} on listener on port ${Port})`;
 }
 
 function validateHost(isTlsEnabled: boolean, host: string): void {
@@ -128,8 +130,4 @@ function validateHost(isTlsEnabled: boolean, host: string): void {
   if (!isDomainName(host)) throw rejected(`Host ${quote(host)} must be a valid DNS hostname`);
   if (host.replace(/^\*\./, '').includes('*'))
     throw rejected(`Host ${quote(host)} is not valid, a wildcard specifier is only allowed as the leftmost label`);
-}
-
-function validateTls(tls: IngressGateway['TLS']): void {
-  validateTlsParameters(tls.TLSMinVersion, tls.TLSMaxVersion, tls.CipherSuites);
 }

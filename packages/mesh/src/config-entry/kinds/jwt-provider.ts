@@ -1,8 +1,8 @@
 import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
-import { joinProblems, quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { requireName, validateMeta } from './meta.ts';
+import { countSet, requireName, validateMeta } from './meta.ts';
 
 const remote = object({
   URI: string(),
@@ -50,7 +50,7 @@ const DEFAULT_CLOCK_SKEW_SECONDS = 30;
 const DISCOVERY_TYPES = ['STATIC', 'STRICT_DNS', 'LOGICAL_DNS', 'EDS', 'ORIGINAL_DST'];
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
-export const jwtProvider = defineKind<JwtProvider>({
+export const jwtProvider = defineKind({
   kind: 'jwt-provider',
   schema: jwtProviderSchema,
   normalise: (entry) => {
@@ -59,11 +59,11 @@ export const jwtProvider = defineKind<JwtProvider>({
   validate: (entry) => {
     requireName(entry.Name);
     validateMeta(entry.Meta);
-    if (entry.JSONWebKeySet === undefined) throw rejected('JSONWebKeySet is required');
-    validateKeySet(entry.JSONWebKeySet);
-    const problems = entry.Locations.flatMap(findLocationProblem);
-    if (problems.length > 0) throw rejected(joinProblems(problems));
-    if (entry.Forwarding !== undefined && entry.Forwarding.HeaderName === '') throw rejected('Header name required for forwarding config');
+    if (entry.JSONWebKeySet === undefined) throw rejectedAt(['JSONWebKeySet'], 'JSONWebKeySet is required');
+    validateAt(['JSONWebKeySet'], entry.JSONWebKeySet, validateKeySet);
+    rejectProblems(entry.Locations.flatMap(findLocationProblem).map((message) => ({ path: ['Locations'], message })));
+    if (entry.Forwarding !== undefined && entry.Forwarding.HeaderName === '')
+      throw rejectedAt(['Forwarding', 'HeaderName'], 'Header name required for forwarding config');
   },
 });
 
@@ -95,15 +95,14 @@ function validateRemote(keys: Remote): void {
   if ((tls.CaCertificateProviderInstance === undefined) === (tls.TrustedCA === undefined)) {
     throw rejected("must specify exactly one of: CaCertificateProviderInstance or TrustedCA for JKWS' TLSCertificates");
   }
-  const sources = Object.values(tls.TrustedCA ?? {}).filter((value) => value !== '').length;
-  if (tls.TrustedCA !== undefined && sources !== 1) {
+  if (tls.TrustedCA !== undefined && countSet(...Object.values(tls.TrustedCA)) !== 1) {
     throw rejected("must specify exactly one of: Filename, EnvironmentVariable, InlineString or InlineBytes for JWKS' TrustedCA");
   }
 }
 
 function findLocationProblem(location: JwtProvider['Locations'][number]): string[] {
   const { Header: header, QueryParam: parameter, Cookie: cookie } = location;
-  if ([header, parameter, cookie].filter((place) => place !== undefined).length !== 1) {
+  if (countSet(header, parameter, cookie) !== 1) {
     return ['must set exactly one of: JWT location header, query param or cookie'];
   }
   if (header?.Name === '') return ['JWT location header name must be specified'];

@@ -1,6 +1,6 @@
 import type { schema } from '@lictor/protocol/internal';
 import { boolean, integer, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt } from '../../problems.ts';
 
 export const loadBalancer = object({
   Policy: string(),
@@ -37,7 +37,7 @@ export function validateLoadBalancer(balancer: LoadBalancer): void {
   }
   balancer.HashPolicies.forEach((hash, index) => {
     const problem = findHashPolicyProblem(hash);
-    if (problem !== undefined) throw rejected(`Bad LoadBalancer HashPolicy[${index}]: ${problem}`);
+    if (problem !== undefined) throw rejectedAt(['HashPolicies', index], `Bad LoadBalancer HashPolicy[${index}]: ${problem}`);
   });
 }
 
@@ -55,5 +55,5 @@ function findHashPolicyProblem(hash: LoadBalancer['HashPolicies'][number]): stri
 
 export function validateLocalityMode(mode = ''): void {
   if (['', 'none', 'failover'].includes(mode)) return;
-  throw rejected(`Bad PrioritizeByLocality mode: ${quote(mode)} is not one of "none" and "failover"`);
+  throw rejectedAt(['PrioritizeByLocality', 'Mode'], `Bad PrioritizeByLocality mode: ${quote(mode)} is not one of "none" and "failover"`);
 }

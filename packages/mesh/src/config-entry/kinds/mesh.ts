@@ -1,6 +1,6 @@
 import { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, kept, list, object, pointer, string } from '../../fields.ts';
-import { rejected } from '../../problems.ts';
+import { rejected, rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { validateTlsParameters } from './tls-parameters.ts';
@@ -47,22 +47,14 @@ const ESCAPED_SLASHES_ACTIONS = [
 const CURVES = ['X25519MLKEM768', 'X25519', 'P-256', 'P-384', 'P-521'];
 const UNDERSCORES_ACTIONS = ['ALLOW', 'REJECT_REQUEST', 'DROP_HEADER'];
 
-export const mesh = defineKind<Mesh>({
+export const mesh = defineKind({
   kind: 'mesh',
   schema: meshSchema,
   fixedName: MESH_NAME,
   validate: (entry) => {
     validateMeta(entry.Meta);
-    for (const [direction, tls] of [
-      ['incoming', entry.TLS?.Incoming],
-      ['outgoing', entry.TLS?.Outgoing],
-    ] as const) {
-      if (tls === undefined) continue;
-      const prefix = `error in ${direction} TLS configuration: `;
-      validateTlsParameters(tls.TLSMinVersion, tls.TLSMaxVersion, tls.CipherSuites, prefix);
-      const unknown = tls.ECDHCurves.find((curve) => !CURVES.includes(curve));
-      if (unknown !== undefined) throw rejected(`${prefix}unsupported ECDH curve ${unknown}, please specify one of [${CURVES.join(', ')}]`);
-    }
+    validateAt(['TLS', 'Incoming'], entry.TLS?.Incoming, (tls) => validateTls(tls, 'error in incoming TLS configuration: '));
+    validateAt(['TLS', 'Outgoing'], entry.TLS?.Outgoing, (tls) => validateTls(tls, 'error in outgoing TLS configuration: '));
     const normalization = entry.HTTP?.Incoming?.RequestNormalization;
     if (normalization === undefined) return;
     validateAction('PathWithEscapedSlashesAction', normalization.PathWithEscapedSlashesAction, ESCAPED_SLASHES_ACTIONS);
@@ -70,8 +62,14 @@ export const mesh = defineKind<Mesh>({
   },
 });
 
+function validateTls(tls: schema.Infer<typeof tlsDirection>, prefix: string): void {
+  validateTlsParameters(tls, prefix);
+  const unknown = tls.ECDHCurves.find((curve) => !CURVES.includes(curve));
+  if (unknown !== undefined) throw rejected(`${prefix}unsupported ECDH curve ${unknown}, please specify one of [${CURVES.join(', ')}]`);
+}
+
 function validateAction(field: string, action: string, known: readonly string[]): void {
   if (action === '' || known.includes(action)) return;
   const problem = `no matching ${field} value found for ${action}, please specify one of [${known.join(', ')}]`;
-  throw rejected(`error in HTTP incoming request normalization configuration: ${problem}`);
+  throw rejectedAt(['HTTP', 'Incoming', 'RequestNormalization'], `error in HTTP incoming request normalization configuration: ${problem}`);
 }

@@ -1,14 +1,13 @@
-import { findMetaProblems, joinProblems, rejected } from '../../problems.ts';
+import { findMetaProblems, quote, rejectedAt, rejectProblems } from '../../problems.ts';
 
 /** @throws LictorError `rejected` when an entry's metadata exceeds the limits */
 export function validateMeta(meta: Readonly<Record<string, string>>): void {
-  const problems = findMetaProblems(meta);
-  if (problems.length > 0) throw rejected(joinProblems(problems));
+  rejectProblems(findMetaProblems(meta));
 }
 
 /** @throws LictorError `rejected` */
 export function requireName(name: string): void {
-  if (name === '') throw rejected('Name is required');
+  if (name === '') throw rejectedAt(['Name'], 'Name is required');
 }
 
 const HTTP_LIKE = ['http', 'http2', 'grpc'];
@@ -26,6 +25,18 @@ const HTTP_METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'CONNECT'
 
 export function isHttpMethod(method: string): boolean {
   return HTTP_METHODS.includes(method);
+}
+
+/** Returns what is wrong with the methods of a route or a permission. */
+export function findMethodsProblem(methods: readonly string[]): string | undefined {
+  const wrong = methods.find((method, at) => !isHttpMethod(method) || methods.indexOf(method) < at);
+  if (wrong === undefined) return undefined;
+  return isHttpMethod(wrong) ? `contains ${quote(wrong)} more than once` : `contains an invalid method ${quote(wrong)}`;
+}
+
+/** Counts the alternatives that are set. */
+export function countSet(...values: readonly unknown[]): number {
+  return values.filter(Boolean).length;
 }
 
 const DOMAIN_NAME = /^(?=.{1,254}$)([^.]{1,63}\.)*[^.]{1,63}\.?$/;

@@ -1,7 +1,7 @@
 import { messageOf } from '@lictor/base';
 import { LictorError, schema } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
-import { findMetaProblems, joinProblems, quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import {
   accessLogs,
@@ -13,6 +13,7 @@ import {
   validateMutualTlsMode,
 } from './common.ts';
 import { validateLocalityMode } from './load-balancer.ts';
+import { validateMeta } from './meta.ts';
 
 export const PROXY_DEFAULTS_NAME = 'global';
 
@@ -33,23 +34,19 @@ export type ProxyDefaults = schema.Infer<typeof proxyDefaultsSchema>;
 
 const LOG_TYPES = ['', 'file', 'stderr', 'stdout'];
 
-export const proxyDefaults = defineKind<ProxyDefaults>({
+export const proxyDefaults = defineKind({
   kind: 'proxy-defaults',
   schema: proxyDefaultsSchema,
   normalise: (entry) => {
     if (entry.Name !== '' && entry.Name !== PROXY_DEFAULTS_NAME)
-      throw rejected(`invalid name (${quote(entry.Name)}), only "global" is supported`);
+      throw rejectedAt(['Name'], `invalid name (${quote(entry.Name)}), only "global" is supported`);
     entry.Name = PROXY_DEFAULTS_NAME;
   },
   validate: (entry) => {
-    validateAccessLogs(entry.AccessLogs);
-    const problems = findMetaProblems(entry.Meta);
-    if (problems.length > 0) throw rejected(joinProblems(problems));
-    const extensions = findExtensionProblems(entry.EnvoyExtensions);
-    if (extensions.length > 0) throw rejected(joinProblems(extensions));
-    if (entry.FailoverPolicy !== undefined && entry.FailoverPolicy.Mode !== '') {
-      throw rejected('Setting failover policies requires Consul Enterprise');
-    }
+    validateAt(['AccessLogs'], entry.AccessLogs, validateAccessLogs);
+    validateMeta(entry.Meta);
+    rejectProblems(findExtensionProblems(entry.EnvoyExtensions));
+    if (entry.FailoverPolicy?.Mode) throw rejectedAt(['FailoverPolicy'], 'Setting failover policies requires Consul Enterprise');
     validateLocalityMode(entry.PrioritizeByLocality?.Mode);
     validateMutualTlsMode(entry.MutualTLSMode);
   },

@@ -1,6 +1,6 @@
 import type { schema } from '@lictor/protocol/internal';
 import { kept, list, object, opaque, string } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejectedAt } from '../../problems.ts';
 
 export const resourceReference = object({ Kind: kept(string()), Name: kept(string()), SectionName: kept(string()) });
 export type ResourceReference = schema.Infer<typeof resourceReference>;
@@ -12,9 +12,10 @@ export const status = object({ Conditions: kept(list(opaque())) });
 export function validateParents(parents: readonly ResourceReference[]): void {
   const seen = new Set<string>();
   for (const parent of parents) {
-    if (parent.Kind !== 'api-gateway') throw rejected(`unsupported parent kind: ${quote(parent.Kind)}, must be 'api-gateway'`);
+    if (parent.Kind !== 'api-gateway')
+      throw rejectedAt(['Parents'], `unsupported parent kind: ${quote(parent.Kind)}, must be 'api-gateway'`);
     const key = JSON.stringify([parent.Name, parent.SectionName]);
-    if (seen.has(key)) throw rejected('route parents must be unique');
+    if (seen.has(key)) throw rejectedAt(['Parents'], 'route parents must be unique');
     seen.add(key);
   }
 }

@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import type { schema } from '@lictor/protocol/internal';
-import { commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
-import { findMetaProblems, joinProblems, rejected } from '../../problems.ts';
+import { commonFields, integer, kept, list, object, pointer, port, string, toggle, unselectable } from '../../fields.ts';
+import { type FieldProblem, findMetaProblems, rejectedAt, rejectProblems } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { envoyExtensions, expose, findExtensionProblems, meshGateway, transparentProxy, validateMutualTlsMode } from './common.ts';
+import { requireName } from './meta.ts';
 import { findRateLimitProblems, rateLimitsSchema } from './rate-limits.ts';
 import { findUpstreamConfigProblems, normaliseUpstreamConfig, upstreamConfig } from './upstream-config.ts';
 
@@ -22,7 +23,7 @@ export const serviceDefaultsSchema = object({
   LocalConnectTimeoutMs: integer(),
   LocalRequestTimeoutMs: integer(),
   BalanceInboundConnections: string(),
-  RateLimits: toggle(rateLimitsSchema),
+  RateLimits: unselectable(toggle(rateLimitsSchema)),
   EnvoyExtensions: envoyExtensions,
 });
 export type ServiceDefaults = schema.Infer<typeof serviceDefaultsSchema>;
@@ -30,7 +31,7 @@ export type ServiceDefaults = schema.Infer<typeof serviceDefaultsSchema>;
 const PROTOCOLS = ['', 'http', 'http2', 'grpc', 'tcp'];
 const HOSTNAME = /^(?=.{1,253}\.?$)[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?(\.[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?)*\.?$/;
 
-export const serviceDefaults = defineKind<ServiceDefaults>({
+export const serviceDefaults = defineKind({
   kind: 'service-defaults',
   schema: serviceDefaultsSchema,
   normalise: (entry) => {
@@ -39,62 +40,40 @@ export const serviceDefaults = defineKind<ServiceDefaults>({
     if (entry.UpstreamConfig?.Defaults !== undefined) normaliseUpstreamConfig(entry.UpstreamConfig.Defaults);
   },
   validate: (entry) => {
-    if (entry.Name === '') throw rejected('Name is required');
-    if (entry.Name === '*') throw rejected('service-defaults name must be the name of a service, and not a wildcard');
-    const problems = findProblems(entry);
+    requireName(entry.Name);
+    if (entry.Name === '*') throw rejectedAt(['Name'], 'service-defaults name must be the name of a service, and not a wildcard');
     validateMutualTlsMode(entry.MutualTLSMode);
-    if (problems.length > 0) throw rejected(joinProblems(problems));
+    rejectProblems(findProblems(entry));
   },
 });
 
-function findProblems(entry: ServiceDefaults): string[] {
+function findProblems(entry: ServiceDefaults): FieldProblem[] {
+  const { BalanceInboundConnections: balance, Protocol, UpstreamConfig, Destination, RateLimits } = entry;
   const problems = findMetaProblems(entry.Meta);
-  if (entry.BalanceInboundConnections !== '' && entry.BalanceInboundConnections !== 'exact_balance') {
-    problems.push(`invalid value for balance_inbound_connections: ${entry.BalanceInboundConnections}`);
-  }
-  if (!PROTOCOLS.includes(entry.Protocol)) problems.push(`invalid value for protocol: ${entry.Protocol}`);
-  if (entry.UpstreamConfig !== undefined && entry.Destination !== undefined) {
-    problems.push('UpstreamConfig and Destination are mutually exclusive for service defaults');
+  if (balance !== '' && balance !== 'exact_balance')
+    problems.push({ path: ['BalanceInboundConnections'], message: `invalid value for balance_inbound_connections: ${balance}` });
+  if (!PROTOCOLS.includes(Protocol)) problems.push({ path: ['Protocol'], message: `invalid value for protocol: ${Protocol}` });
+  if (UpstreamConfig !== undefined && Destination !== undefined) {
+    problems.push({ path: ['UpstreamConfig'], message: 'UpstreamConfig and Destination are mutually exclusive for service defaults' });
     return problems;
   }
-  for (const override of entry.UpstreamConfig?.Overrides ?? []) {
-    const found = findUpstreamConfigProblems(override, true);
-    if (found.length > 0) problems.push(`error in upstream override for ${describeOverride(override.Name, override.Peer)}: ${nest(found)}`);
-  }
-  const defaults = entry.UpstreamConfig?.Defaults;
-  const found = defaults === undefined ? [] : findUpstreamConfigProblems(defaults, false);
-  if (found.length > 0) problems.push(`error in upstream defaults: ${nest(found)}`);
-  if (entry.Destination !== undefined) problems.push(...findDestinationProblems(entry.Destination));
-  if (entry.RateLimits !== undefined) problems.push(...findRateLimitProblems(entry.RateLimits));
-  problems.push(...findExtensionProblems(entry.EnvoyExtensions));
-  return problems;
+  for (const override of UpstreamConfig?.Overrides ?? []) problems.push(...findUpstreamConfigProblems(override, 'Overrides'));
+  if (UpstreamConfig?.Defaults !== undefined) problems.push(...findUpstreamConfigProblems(UpstreamConfig.Defaults, 'Defaults'));
+  if (Destination !== undefined) problems.push(...findDestinationProblems(Destination));
+  if (RateLimits !== undefined) problems.push(...findRateLimitProblems(RateLimits));
+  return [...problems, ...findExtensionProblems(entry.EnvoyExtensions)];
 }
 
-function findDestinationProblems(destination: NonNullable<ServiceDefaults['Destination']>): string[] {
-  const problems: string[] = [];
-  if (destination.Addresses.length === 0) problems.push('Destination must contain at least one valid address');
+function findDestinationProblems({ Addresses, Port }: NonNullable<ServiceDefaults['Destination']>): FieldProblem[] {
+  const messages = Addresses.length === 0 ? ['Destination must contain at least one valid address'] : [];
   const seen = new Set<string>();
-  for (const address of destination.Addresses) {
-    if (seen.has(address)) {
-      problems.push(`Duplicate address '${address}' is not allowed`);
-      continue;
-    }
+  for (const address of Addresses) {
+    if (seen.has(address)) messages.push(`Duplicate address '${address}' is not allowed`);
+    else if (isIP(address) === 0 && !HOSTNAME.test(address))
+      messages.push(`Destination address '${address}' is invalid Could not validate address ${address} as an IP or Hostname`);
     seen.add(address);
-    if (isIP(address) === 0 && !HOSTNAME.test(address)) {
-      problems.push(`Destination address '${address}' is invalid Could not validate address ${address} as an IP or Hostname`);
-    }
   }
-  if (destination.Port < 1 || destination.Port > 65_535) problems.push(`Invalid Port number ${destination.Port}`);
+  const problems = messages.map((message) => ({ path: ['Destination', 'Addresses'], message }));
+  if (Port < 1 || Port > 65_535) problems.push({ path: ['Destination', 'Port'], message: `Invalid Port number ${Port}` });
   return problems;
-}
-
-function describeOverride(name: string, peer: string): string {
-  return peer === '' ? name : `${peer}/${name}`;
-}
-
-/** Consul returns errors about names on their own, and errors about values as a nested list. */
-function nest(problems: readonly string[]): string {
-  const [first = ''] = problems;
-  const alone = /^(Name|Wildcard) /.test(first);
-  return alone ? first : joinProblems(problems);
 }

@@ -1,9 +1,9 @@
 import { foldName } from '@lictor/protocol/internal';
-import { type ServiceIntentions, serviceIntentionsSchema } from '../../intention/entry-schema.ts';
+import { serviceIntentionsSchema } from '../../intention/entry-schema.ts';
 import { normaliseSources, validateIntentionsEntry } from '../../intention/validate-entry.ts';
 import { defineKind } from '../kind.ts';
 
-export const serviceIntentions = defineKind<ServiceIntentions>({
+export const serviceIntentions = defineKind({
   kind: 'service-intentions',
   schema: serviceIntentionsSchema,
   normalise: (entry) => normaliseSources(entry, 'config-entry'),

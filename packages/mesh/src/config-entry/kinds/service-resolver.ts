@@ -1,7 +1,7 @@
 import { formatDuration, isSameName, type schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';
 import { FilterError, parseExpression } from '../../filter/index.ts';
-import { quote, rejected } from '../../problems.ts';
+import { invalidField, quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { loadBalancer, validateLoadBalancer, validateLocalityMode } from './load-balancer.ts';
 import { requireName, validateMeta } from './meta.ts';
@@ -40,10 +40,13 @@ export type ServiceResolver = schema.Infer<typeof entrySchema>;
 type Redirect = NonNullable<ServiceResolver['Redirect']>;
 type Failover = ServiceResolver['Failover'][string];
 
+/** A resolver that sets none of these fields is the default one. */
+export const RESOLVER_FIELDS = Object.keys(entrySchema.fields).filter((name) => !(name in commonFields));
+
 const SUBSET_NAME = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const SUBSET_MAX_LENGTH = 63;
 
-export const serviceResolver = defineKind<ServiceResolver>({
+export const serviceResolver = defineKind({
   kind: 'service-resolver',
   schema: entrySchema,
   validate: (entry) => {
@@ -52,19 +55,24 @@ export const serviceResolver = defineKind<ServiceResolver>({
     validateSubsets(entry);
     validateLocalityMode(entry.PrioritizeByLocality?.Mode);
     if (entry.Redirect !== undefined) validateRedirect(entry, entry.Redirect);
-    for (const [subset, failover] of Object.entries(entry.Failover)) validateFailover(entry, subset, failover);
-    if (entry.ConnectTimeout < 0) throw rejected(`Bad ConnectTimeout '${formatDuration(entry.ConnectTimeout)}', must be >= 0`);
-    if (entry.RequestTimeout < 0) throw rejected(`Bad RequestTimeout '${formatDuration(entry.RequestTimeout)}', must be >= 0`);
-    if (entry.LoadBalancer !== undefined) validateLoadBalancer(entry.LoadBalancer);
+    for (const [subset, failover] of Object.entries(entry.Failover))
+      validateAt(['Failover', subset], failover, () => validateFailover(entry, subset, failover));
+    if (entry.ConnectTimeout < 0)
+      throw rejectedAt(['ConnectTimeout'], `Bad ConnectTimeout '${formatDuration(entry.ConnectTimeout)}', must be >= 0`);
+    if (entry.RequestTimeout < 0)
+      throw rejectedAt(['RequestTimeout'], `Bad RequestTimeout '${formatDuration(entry.RequestTimeout)}', must be >= 0`);
+    validateAt(['LoadBalancer'], entry.LoadBalancer, validateLoadBalancer);
   },
 });
 
 function validateSubsets(entry: ServiceResolver): void {
   for (const [name, subset] of Object.entries(entry.Subsets)) {
-    if (name === '') throw rejected('Subset defined with empty name');
-    if (name.length > SUBSET_MAX_LENGTH) throw rejected(`Subset ${quote(name)} is invalid: must be non-empty and 63 characters or fewer`);
+    if (name === '') throw rejectedAt(['Subsets'], 'Subset defined with empty name');
+    if (name.length > SUBSET_MAX_LENGTH)
+      throw rejectedAt(['Subsets'], `Subset ${quote(name)} is invalid: must be non-empty and 63 characters or fewer`);
     if (!SUBSET_NAME.test(name)) {
-      throw rejected(
+      throw rejectedAt(
+        ['Subsets'],
         `Subset ${quote(name)} is invalid: must be 63 characters or fewer, begin or end with lower case alphanumeric characters, and contain lower case alphanumeric characters or '-' in between`,
       );
     }
@@ -73,11 +81,11 @@ function validateSubsets(entry: ServiceResolver): void {
       parseExpression(subset.Filter);
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
-      throw rejected(`Filter for subset ${quote(name)} is not a valid expression: ${error.message}`);
+      throw rejectedAt(['Subsets', name, 'Filter'], `Filter for subset ${quote(name)} is not a valid expression: ${error.message}`);
     }
   }
   if (entry.DefaultSubset !== '' && !hasSubset(entry, entry.DefaultSubset))
-    throw rejected(`DefaultSubset ${quote(entry.DefaultSubset)} is not a valid subset`);
+    throw invalidField(['DefaultSubset'], `${quote(entry.DefaultSubset)} is not a valid subset`);
 }
 
 function hasSubset(entry: ServiceResolver, subset: string): boolean {
@@ -86,16 +94,18 @@ function hasSubset(entry: ServiceResolver, subset: string): boolean {
 
 function validateRedirect(entry: ServiceResolver, redirect: Redirect): void {
   for (const field of ['Partition', 'Namespace', 'SamenessGroup'] as const) {
-    if (redirect[field] !== '') throw rejected(`Redirect: Setting ${field} requires Consul Enterprise`);
+    if (redirect[field] !== '') throw invalidField(['Redirect'], `Setting ${field} requires Consul Enterprise`, ': ');
   }
-  if (Object.keys(entry.Failover).length > 0) throw rejected('Redirect and Failover cannot both be set');
-  if (redirect.Peer !== '' && redirect.ServiceSubset !== '') throw rejected('Redirect.Peer cannot be set with Redirect.ServiceSubset');
-  if (redirect.Peer !== '' && redirect.Datacenter !== '') throw rejected('Redirect.Peer cannot be set with Redirect.Datacenter');
+  if (Object.keys(entry.Failover).length > 0) throw invalidField(['Redirect'], 'and Failover cannot both be set');
+  if (redirect.Peer !== '' && redirect.ServiceSubset !== '')
+    throw invalidField(['Redirect', 'Peer'], 'cannot be set with Redirect.ServiceSubset');
+  if (redirect.Peer !== '' && redirect.Datacenter !== '')
+    throw invalidField(['Redirect', 'Peer'], 'cannot be set with Redirect.Datacenter');
   if (redirect.Service === '') {
-    if (redirect.ServiceSubset !== '') throw rejected('Redirect.ServiceSubset defined without Redirect.Service');
-    if (redirect.Peer !== '') throw rejected('Redirect.Peer defined without Redirect.Service');
+    if (redirect.ServiceSubset !== '') throw invalidField(['Redirect', 'ServiceSubset'], 'defined without Redirect.Service');
+    if (redirect.Peer !== '') throw invalidField(['Redirect', 'Peer'], 'defined without Redirect.Service');
   } else if (isSameName(redirect.Service, entry.Name) && redirect.ServiceSubset !== '' && !hasSubset(entry, redirect.ServiceSubset)) {
-    throw rejected(`Redirect.ServiceSubset ${quote(redirect.ServiceSubset)} is not a valid subset of ${quote(entry.Name)}`);
+    throw invalidField(['Redirect', 'ServiceSubset'], `${quote(redirect.ServiceSubset)} is not a valid subset of ${quote(entry.Name)}`);
   }
 }
 
@@ -119,7 +129,7 @@ function validateFailover(entry: ServiceResolver, subset: string, failover: Fail
     if (failover.ServiceSubset !== '') throw rejected(`${prefix}: Targets cannot be set with ServiceSubset`);
     if (failover.Service !== '') throw rejected(`${prefix}: Targets cannot be set with Service`);
   }
-  failover.Targets.forEach((item, index) => validateFailoverTarget(entry, item, `${prefix}.Targets[${index}]`));
+  validateEach('Targets', failover.Targets, (item, index) => validateFailoverTarget(entry, item, `${prefix}.Targets[${index}]`));
   if (failover.Datacenters.includes('')) throw rejected(`${prefix}.Datacenters: found empty datacenter`);
 }
 

@@ -1,10 +1,10 @@
 import type { schema } from '@lictor/protocol/internal';
 import { boolean, commonFields, duration, integer, kept, list, object, pointer, string, toggle } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { HOSTNAME, REDIRECT_PATH, validateLocation } from './http-route.ts';
-import { isHttpMethod, requireName, validateMeta } from './meta.ts';
+import { countSet, findMethodsProblem, requireName, validateMeta } from './meta.ts';
 
 const split = object({
   Weight: kept(integer()),
@@ -95,7 +95,7 @@ const RETRY_CONDITIONS = [
   'unavailable',
 ];
 
-export const serviceRouter = defineKind<ServiceRouter>({
+export const serviceRouter = defineKind({
   kind: 'service-router',
   schema: entrySchema,
   normalise: (entry) => {
@@ -107,30 +107,32 @@ export const serviceRouter = defineKind<ServiceRouter>({
   validate: (entry) => {
     requireName(entry.Name);
     validateMeta(entry.Meta);
-    entry.Routes.forEach((route, index) => validateRoute(route, `Route[${index}]`));
+    validateEach('Routes', entry.Routes, (route, index) => validateRoute(route, `Route[${index}]`));
   },
 });
 
 function validateRoute(route: Route, where: string): void {
   const http = route.Match?.HTTP;
-  if (http !== undefined) validateMatch(http, where);
+  validateAt(['Match', 'HTTP'], http, (match) => validateMatch(match, where));
   const destination = route.Destination;
   if (destination === undefined) return;
   const hasPlainPath = http !== undefined && (http.PathExact !== '' || http.PathPrefix !== '');
   if (destination.PrefixRewrite !== '' && !hasPlainPath) {
-    throw rejected(`${where} cannot make use of PrefixRewrite without configuring either PathExact or PathPrefix`);
+    throw rejectedAt(['Destination'], `${where} cannot make use of PrefixRewrite without configuring either PathExact or PathPrefix`);
   }
   const unknown = destination.RetryOn.find((condition) => !RETRY_CONDITIONS.includes(condition));
-  if (unknown !== undefined) throw rejected(`${where} contains an invalid retry condition: ${quote(unknown)}`);
+  if (unknown !== undefined) throw rejectedAt(['Destination'], `${where} contains an invalid retry condition: ${quote(unknown)}`);
   validateOwnFields(destination, http, where);
 }
 
 function validateOwnFields(destination: NonNullable<Route['Destination']>, http: HttpMatch | undefined, where: string): void {
   const { Service, ServiceSubset, PrefixRewrite, PathRewrite = '', HostRewrite = '', Splits = [], Redirect, DirectResponse } = destination;
-  if (countSet(Service + ServiceSubset, Splits.length > 0, Redirect !== undefined, DirectResponse !== undefined) > 1)
-    throw rejected(`${where} should only contain at most one of Service, Splits, Redirect, or DirectResponse`);
-  if (PathRewrite !== '' && !http?.PathRegex) throw rejected(`${where} cannot make use of PathRewrite without configuring PathRegex`);
-  if (!REDIRECT_PATH.test(PathRewrite)) throw rejected(`${where} PathRewrite must be a path in printable ASCII, without a query`);
+  if (countSet(Service + ServiceSubset, Splits.length > 0, Redirect, DirectResponse) > 1)
+    throw rejectedAt(['Destination'], `${where} should only contain at most one of Service, Splits, Redirect, or DirectResponse`);
+  if (PathRewrite !== '' && !http?.PathRegex)
+    throw rejectedAt(['Destination'], `${where} cannot make use of PathRewrite without configuring PathRegex`);
+  if (!REDIRECT_PATH.test(PathRewrite))
+    throw rejectedAt(['Destination'], `${where} PathRewrite must be a path in printable ASCII, without a query`);
   if (!HOSTNAME.test(HostRewrite)) throw rejected(`${where} HostRewrite ${quote(HostRewrite)} must be a DNS hostname without a port`);
   if (Splits.length > MAX_SPLITS || Splits.some(({ Weight }) => Weight < 1))
     throw rejected(`${where} Splits can have at most ${MAX_SPLITS} items, each with a Weight of at least 1`);
@@ -144,29 +146,21 @@ function validateMatch(http: HttpMatch, where: string): void {
     if (http[field] !== '' && !http[field].startsWith('/'))
       throw rejected(`${where} ${field} doesn't start with '/': ${quote(http[field])}`);
   }
-  if ([http.PathExact, http.PathPrefix, http.PathRegex].filter((path) => path !== '').length > 1) {
+  if (countSet(http.PathExact, http.PathPrefix, http.PathRegex) > 1) {
     throw rejected(`${where} should only contain at most one of PathExact, PathPrefix, or PathRegex`);
   }
-  http.Header.forEach((header, index) => {
+  validateEach('Header', http.Header, (header, index) => {
     if (header.Name === '') throw rejected(`${where} Header[${index}] missing required Name field`);
     if (countSet(header.Present, header.Exact, header.Regex, header.Prefix, header.Suffix) !== 1) {
       throw rejected(`${where} Header[${index}] should only contain one of Present, Exact, Prefix, Suffix, or Regex`);
     }
   });
-  http.QueryParam.forEach((parameter, index) => {
+  validateEach('QueryParam', http.QueryParam, (parameter, index) => {
     if (parameter.Name === '') throw rejected(`${where} QueryParam[${index}] missing required Name field`);
     if (countSet(parameter.Present, parameter.Exact, parameter.Regex) !== 1) {
       throw rejected(`${where} QueryParam[${index}] should only contain one of Present, Exact, or Regex`);
     }
   });
-  const seen = new Set<string>();
-  for (const method of http.Methods) {
-    if (!isHttpMethod(method)) throw rejected(`${where} Methods contains an invalid method ${quote(method)}`);
-    if (seen.has(method)) throw rejected(`${where} Methods contains ${quote(method)} more than once`);
-    seen.add(method);
-  }
-}
-
-function countSet(...values: readonly (string | boolean)[]): number {
-  return values.filter((value) => value !== '' && value !== false).length;
+  const problem = findMethodsProblem(http.Methods);
+  if (problem !== undefined) throw rejected(`${where} Methods ${problem}`);
 }

@@ -1,6 +1,6 @@
-import { foldName, type schema } from '@lictor/protocol/internal';
+import { foldName } from '@lictor/protocol/internal';
 import { commonFields, float, kept, list, object, pointer, string } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { requireName, validateMeta } from './meta.ts';
@@ -21,12 +21,11 @@ const entrySchema = object({
     ),
   ),
 });
-export type ServiceSplitter = schema.Infer<typeof entrySchema>;
 
 /** The sum of all weights, in hundredths of a percent. */
 const WHOLE = 10_000;
 
-export const serviceSplitter = defineKind<ServiceSplitter>({
+export const serviceSplitter = defineKind({
   kind: 'service-splitter',
   schema: entrySchema,
   normalise: (entry) => {
@@ -34,18 +33,19 @@ export const serviceSplitter = defineKind<ServiceSplitter>({
   },
   validate: (entry) => {
     requireName(entry.Name);
-    if (entry.Splits.length === 0) throw rejected('no splits configured');
+    if (entry.Splits.length === 0) throw rejectedAt(['Splits'], 'no splits configured');
     validateMeta(entry.Meta);
     const seen = new Set<string>();
     for (const split of entry.Splits) {
       const destination = [split.Service || entry.Name, split.ServiceSubset, split.Namespace, split.Partition];
       const names = ['service', 'subset', 'namespace', 'partition'];
       const key = names.map((name, index) => `${name}=${quote(destination[index] ?? '')}`).join(', ');
-      if (seen.has(foldName(key))) throw rejected(`split destination occurs more than once: ${key}`);
+      if (seen.has(foldName(key))) throw rejectedAt(['Splits'], `split destination occurs more than once: ${key}`);
       seen.add(foldName(key));
     }
     const sum = entry.Splits.reduce((total, split) => total + scale(split.Weight), 0);
-    if (sum !== WHOLE) throw rejected(`the sum of all split weights must be 100, not ${(sum / 100).toFixed(6)}`);
+    if (sum !== WHOLE)
+      throw rejectedAt(['Splits', '*', 'Weight'], `the sum of all split weights must be 100, not ${(sum / 100).toFixed(6)}`);
   },
 });
 

@@ -1,6 +1,6 @@
 import type { schema } from '@lictor/protocol/internal';
 import { commonFields, kept, list, object, pointer } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejectedAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
@@ -17,7 +17,7 @@ export const tcpRouteSchema = object({
 });
 export type TcpRoute = schema.Infer<typeof tcpRouteSchema>;
 
-export const tcpRoute = defineKind<TcpRoute>({
+export const tcpRoute = defineKind({
   kind: 'tcp-route',
   schema: tcpRouteSchema,
   normalise: (entry) => {
@@ -25,9 +25,11 @@ export const tcpRoute = defineKind<TcpRoute>({
     normaliseParents(entry.Parents);
   },
   validate: (entry) => {
-    if (entry.Services.length > 1) throw rejected('tcp-route currently only supports one service');
-    for (const service of entry.Services) validateGatewayLimits(service.Limits, `Services[${quote(service.Name)}].Limits: `);
-    for (const service of entry.Services) validateBackend(service, `Services[${quote(service.Name)}]`);
+    if (entry.Services.length > 1) throw rejectedAt(['Services'], 'tcp-route currently only supports one service');
+    validateEach('Services', entry.Services, (service) =>
+      validateGatewayLimits(service.Limits, `Services[${quote(service.Name)}].Limits: `),
+    );
+    validateEach('Services', entry.Services, (service) => validateBackend(service, `Services[${quote(service.Name)}]`));
     validateParents(entry.Parents);
     validateMeta(entry.Meta);
   },

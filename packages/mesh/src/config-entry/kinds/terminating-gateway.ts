@@ -1,6 +1,6 @@
-import { foldName, type schema } from '@lictor/protocol/internal';
+import { foldName } from '@lictor/protocol/internal';
 import { boolean, commonFields, kept, list, object, string } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateMeta } from './meta.ts';
 
@@ -12,22 +12,24 @@ const entrySchema = object({
     ),
   ),
 });
-export type TerminatingGateway = schema.Infer<typeof entrySchema>;
 
-export const terminatingGateway = defineKind<TerminatingGateway>({
+export const terminatingGateway = defineKind({
   kind: 'terminating-gateway',
   schema: entrySchema,
   validate: (entry) => {
     validateMeta(entry.Meta);
     const seen = new Set<string>();
     for (const service of entry.Services) {
-      if (service.Name === '') throw rejected('Service name cannot be blank.');
+      if (service.Name === '') throw rejectedAt(['Services'], 'Service name cannot be blank.');
       const name = foldName(service.Name);
-      if (seen.has(name)) throw rejected(`Service ${quote(service.Name)} was specified more than once within a namespace`);
+      if (seen.has(name)) throw rejectedAt(['Services'], `Service ${quote(service.Name)} was specified more than once within a namespace`);
       seen.add(name);
       const hasClientCert = service.CertFile !== '' || service.KeyFile !== '';
       if (hasClientCert && [service.CAFile, service.CertFile, service.KeyFile].includes('')) {
-        throw rejected(`Service ${quote(service.Name)} must have a CertFile, CAFile, and KeyFile specified for TLS origination`);
+        throw rejectedAt(
+          ['Services'],
+          `Service ${quote(service.Name)} must have a CertFile, CAFile, and KeyFile specified for TLS origination`,
+        );
       }
     }
   },

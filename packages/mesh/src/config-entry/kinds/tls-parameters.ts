@@ -1,5 +1,6 @@
-import { rejected } from '../../problems.ts';
+import type { EdgeTlsParameters } from '@lictor/protocol/internal';
 import { boolean, kept, list, object, string, toggle } from '../../fields.ts';
+import { rejected } from '../../problems.ts';
 
 /** The Envoy secret discovery service from which a gateway gets its certificate. */
 export const sds = object({ ClusterName: string(), CertResource: string() });
@@ -35,7 +36,8 @@ const SUITES = [
 ];
 
 /** @throws LictorError `rejected`, with `prefix` before the message */
-export function validateTlsParameters(minVersion: string, maxVersion: string, cipherSuites: readonly string[], prefix = ''): void {
+export function validateTlsParameters(tls: EdgeTlsParameters, prefix = ''): void {
+  const { TLSMinVersion: minVersion, TLSMaxVersion: maxVersion, CipherSuites: cipherSuites } = tls;
   for (const version of [minVersion, maxVersion]) {
     if (version !== '' && !VERSIONS.includes(version)) {
       throw rejected(`${prefix}no matching TLS version found for ${version}, please specify one of [${VERSIONS.join(', ')}]`);

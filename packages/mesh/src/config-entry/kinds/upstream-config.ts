@@ -1,25 +1,24 @@
 import type { schema } from '@lictor/protocol/internal';
-import { integer, kept, nanoseconds, nullPointer, object, pointer, string } from '../../fields.ts';
-import { rejected } from '../../problems.ts';
+import { integer, kept, nanoseconds, nullPointer, object, pointer, string, unselectable } from '../../fields.ts';
+import { type FieldProblem, joinProblems, rejected } from '../../problems.ts';
 import { meshGateway } from './common.ts';
 
-const passiveHealthCheck = object({
+export const passiveHealthCheck = object({
   Interval: nanoseconds(),
   MaxFailures: integer(),
   EnforcingConsecutive5xx: pointer(integer()),
   MaxEjectionPercent: pointer(integer()),
   BaseEjectionTime: pointer(nanoseconds()),
   // This field exists since Consul 2.x.
-  Consecutive5xx: pointer(integer()),
-  ConsecutiveGatewayFailure: pointer(integer()),
-  EnforcingConsecutiveGatewayFailure: pointer(integer()),
+  Consecutive5xx: unselectable(pointer(integer())),
+  ConsecutiveGatewayFailure: unselectable(pointer(integer())),
+  EnforcingConsecutiveGatewayFailure: unselectable(pointer(integer())),
 });
-export const upstreamLimits = object({
+const upstreamLimits = object({
   MaxConnections: pointer(integer()),
   MaxPendingRequests: pointer(integer()),
   MaxConcurrentRequests: pointer(integer()),
 });
-export const passiveHealth = passiveHealthCheck;
 /** The limits of an API gateway and of the services of its routes (Consul 2.x). The API returns all of them as soon as one is set. */
 export const gatewayLimits = object({
   MaxConnections: nullPointer(integer()),
@@ -43,51 +42,47 @@ export const upstreamConfig = object({
   BalanceOutboundConnections: string(),
 });
 export type UpstreamConfig = schema.Infer<typeof upstreamConfig>;
-export type PassiveHealthCheck = schema.Infer<typeof passiveHealthCheck>;
-export type UpstreamLimits = schema.Infer<typeof upstreamLimits>;
 
 export function normaliseUpstreamConfig(config: UpstreamConfig): void {
   config.Protocol = config.Protocol.toLowerCase();
   if (config.ConnectTimeoutMs < 0) config.ConnectTimeoutMs = 0;
 }
 
-/** Validates one override (`named`) or the defaults; returns all problems. */
-export function findUpstreamConfigProblems(config: UpstreamConfig, named: boolean): string[] {
-  if (named && config.Name === '') return ['Name is required'];
-  if (named && config.Name === '*') return ['Wildcard name is not supported'];
-  if (!named && config.Name !== '') return ['Name must be empty'];
-  const problems = [...findPassiveHealthProblems(config.PassiveHealthCheck), ...findLimitProblems(config.Limits)];
-  if (config.BalanceOutboundConnections !== '' && config.BalanceOutboundConnections !== 'exact_balance') {
-    problems.push(`invalid value for balance_outbound_connections: ${config.BalanceOutboundConnections}`);
-  }
-  return problems;
+/** The key of an upstream. For services of a peer, the peer's name stands before the service's. */
+export function upstreamKey(name: string, peer: string): string {
+  return peer === '' ? name : `${peer}/${name}`;
+}
+
+/** Validates one override or the defaults. Consul returns an error about the name on its own, and errors about values as a nested list. */
+export function findUpstreamConfigProblems(config: UpstreamConfig, field: 'Overrides' | 'Defaults'): FieldProblem[] {
+  const { Name, Peer, PassiveHealthCheck, Limits, BalanceOutboundConnections: balance } = config;
+  const path = ['UpstreamConfig', field];
+  const prefix = field === 'Defaults' ? 'error in upstream defaults' : `error in upstream override for ${upstreamKey(Name, Peer)}`;
+  if (field === 'Defaults' && Name !== '') return [{ path, message: `${prefix}: Name must be empty` }];
+  if (field === 'Overrides' && Name === '') return [{ path, message: `${prefix}: Name is required` }];
+  if (Name === '*') return [{ path, message: `${prefix}: Wildcard name is not supported` }];
+  const found = [findPassiveHealthProblem(PassiveHealthCheck), findLimitProblem(Limits)].filter((problem) => problem !== undefined);
+  if (balance !== '' && balance !== 'exact_balance') found.push(`invalid value for balance_outbound_connections: ${balance}`);
+  return found.length === 0 ? [] : [{ path, message: `${prefix}: ${joinProblems(found)}`, detail: `${prefix}: ${found.join('; ')}` }];
 }
 
 /** @throws LictorError `rejected`, with `where` before the message */
 export function validateGatewayLimits(limits: GatewayLimits | undefined, where: string): void {
-  const [problem] = [...findPassiveHealthProblems(limits?.PassiveHealthCheck), ...findLimitProblems(limits)];
+  const problem = findPassiveHealthProblem(limits?.PassiveHealthCheck) ?? findLimitProblem(limits);
   if (problem !== undefined) throw rejected(`${where}${problem}`);
 }
 
-export function findPassiveHealthProblems(check: PassiveHealthCheck | undefined): string[] {
-  if (check === undefined) return [];
-  const percent = (name: string, value: number | undefined): string[] =>
-    (value ?? 0) > 100 ? [`passive health check ${name} must be a percentage between 0 and 100`] : [];
-  if (check.Interval < 0) return ['passive health check interval cannot be negative'];
-  const first = [
-    ...percent('enforcing_consecutive_5xx', check.EnforcingConsecutive5xx),
-    ...percent('max_ejection_percent', check.MaxEjectionPercent),
-    ...((check.BaseEjectionTime ?? 0) < 0 ? ['passive health check base_ejection_time cannot be negative'] : []),
-  ];
-  return first.slice(0, 1);
+function findPassiveHealthProblem(check: UpstreamConfig['PassiveHealthCheck']): string | undefined {
+  const { Interval = 0, EnforcingConsecutive5xx = 0, MaxEjectionPercent = 0, BaseEjectionTime = 0 } = check ?? {};
+  if (Interval < 0) return 'passive health check interval cannot be negative';
+  if (EnforcingConsecutive5xx > 100) return 'passive health check enforcing_consecutive_5xx must be a percentage between 0 and 100';
+  if (MaxEjectionPercent > 100) return 'passive health check max_ejection_percent must be a percentage between 0 and 100';
+  return BaseEjectionTime < 0 ? 'passive health check base_ejection_time cannot be negative' : undefined;
 }
 
-export function findLimitProblems(limits: UpstreamLimits | GatewayLimits | undefined): string[] {
-  if (limits === undefined) return [];
-  const problems = [
-    ...((limits.MaxConnections ?? 0) < 0 ? ['max connections cannot be negative'] : []),
-    ...((limits.MaxPendingRequests ?? 0) < 0 ? ['max pending requests cannot be negative'] : []),
-    ...((limits.MaxConcurrentRequests ?? 0) < 0 ? ['max concurrent requests cannot be negative'] : []),
-  ];
-  return problems.slice(0, 1);
+function findLimitProblem(limits: UpstreamConfig['Limits']): string | undefined {
+  const { MaxConnections = 0, MaxPendingRequests = 0, MaxConcurrentRequests = 0 } = limits ?? {};
+  if (MaxConnections < 0) return 'max connections cannot be negative';
+  if (MaxPendingRequests < 0) return 'max pending requests cannot be negative';
+  return MaxConcurrentRequests < 0 ? 'max concurrent requests cannot be negative' : undefined;
 }
