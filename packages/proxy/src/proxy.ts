@@ -8,9 +8,8 @@ import {
 } from './config/from-registration.ts';
 import { nameOfUpstream, type ProxyConfig } from './config/types.ts';
 import type { ProxyRegistration } from './control-plane/control-plane.ts';
-import { followSnapshots } from './control-plane/follow-snapshots.ts';
 import { SelfRegistrar } from './control-plane/self-registrar.ts';
-import { watch } from './control-plane/watch.ts';
+import { followSnapshots, watch } from './control-plane/watch.ts';
 import { AdminEndpoint, viewOfProxy } from './observe/admin-endpoint.ts';
 import { type ObservedService, proxyState } from './observe/status.ts';
 import { type ConfigSource, DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from './options.ts';

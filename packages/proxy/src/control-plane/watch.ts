@@ -1,6 +1,13 @@
 import { type Backoff, backoffMs, type Clock, type Cursor, followQuery, type Logger, messageOf, type Random, sleep } from '@lictor/base';
+import type { ProxySnapshot, ProxySnapshotRequest } from '@lictor/protocol/internal';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
-import type { Read, Reading } from './control-plane.ts';
+import { type SnapshotConsumer, SnapshotFeed } from '@lictor/traffic/internal';
+import type { ControlPlane, Read, Reading } from './control-plane.ts';
+
+interface SnapshotEvents extends Omit<SnapshotConsumer, 'request'> {
+  /** The agent has no snapshot stream, because it is a Consul agent or one of Lictor's first release. No snapshot follows. */
+  onUnsupported(): void;
+}
 
 export interface WatchDeps {
   readonly clock: Clock;
@@ -68,4 +75,30 @@ function logFailure(name: string, error: unknown, retryMs: number, hasValue: boo
   const message = messageOf(error);
   const note = hasValue ? { note: 'serving with the last good data' } : {};
   logger.error('Watch errored', { type: name, error: message, retry: `${Math.round(retryMs / 1000)}s`, ...note });
+}
+
+/** Feeds a proxy with the snapshots of its control plane until aborted. */
+export function followSnapshots(
+  request: ProxySnapshotRequest,
+  { controlPlane, clock, random, logger }: WatchDeps & { readonly controlPlane: ControlPlane },
+  signal: AbortSignal,
+  events: SnapshotEvents,
+): void {
+  const read = controlPlane.readSnapshots?.(request);
+  if (read === undefined) return events.onUnsupported();
+  let hasSnapshots = false;
+  const open = async function* (_: ProxySnapshotRequest, streamSignal: AbortSignal): AsyncGenerator<ProxySnapshot> {
+    let reading = await read(undefined, streamSignal);
+    for (; reading.value !== undefined; reading = await read(reading.cursor, streamSignal)) {
+      hasSnapshots = true;
+      yield reading.value;
+    }
+    if (hasSnapshots) throw new Error('the agent no longer sends snapshots: restart the proxy');
+    feed.close();
+    events.onUnsupported();
+  };
+  const refusalOf = controlPlane.refusalOf?.bind(controlPlane) ?? tokenRefusalOf;
+  const feed = new SnapshotFeed({ source: { open, refusalOf }, clock, random, logger }, { ...events, request: () => request });
+  signal.addEventListener('abort', () => feed.close(), { once: true });
+  feed.open();
 }

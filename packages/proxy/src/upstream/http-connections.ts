@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/base';
 import { isMovable } from '@lictor/base/system';
 import { type HeaderLimit, type HttpHandler, type RelayCounters, type ServedConnection, serveHttp } from '@lictor/traffic/internal';
-import { callerOf } from '../inbound/serve.ts';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
 import type { Shed } from '../sockets/shed.ts';
 
@@ -31,7 +30,8 @@ export class HttpConnections {
   }
 
   serve(socket: Socket, handler: HttpHandler): ServedConnection {
-    const served = serveHttp(socket, callerOf(socket, undefined), handler, { clock: this.#clock, maxHeaderBytes: this.#maxHeaderBytes });
+    const caller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer: undefined, socket };
+    const served = serveHttp(socket, caller, handler, { clock: this.#clock, maxHeaderBytes: this.#maxHeaderBytes });
     const counters = countersOf(socket);
     this.#open.set(served, { socket, counters, ended: Promise.withResolvers() });
     this.#stats.opened(counters);
