@@ -1,6 +1,10 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { registerHooks } from 'node:module';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
+
+const PACKAGES = resolve(import.meta.dirname, '../..');
 
 /** A mistake that is made on purpose by replacing text in a source file. */
 export interface PlantedBug {
@@ -47,7 +51,7 @@ export class Mutants {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  #plant({ file, find, replace }: PlantedBug, position: number): string {
+  #plant(bug: PlantedBug, position: number): string {
     const { packageFolder, parts, folder, script } = this.#options;
     const to = join(this.#folder, String(position));
     mkdirSync(to, { recursive: true });
@@ -55,14 +59,29 @@ export class Mutants {
     for (const part of parts) {
       cpSync(join(packageFolder, 'src', part), join(to, 'src', part), { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
     }
-    const path = join(to, 'src', folder, file);
-    const text = readFileSync(path, 'utf8');
-    const found = text.split(find).length - 1;
-    if (found !== 1) throw new Error(`${file} must contain this text once, not ${found} times: ${find}`);
-    writeFileSync(
-      path,
-      text.replace(find, () => replace),
-    );
+    const path = join(to, 'src', folder, bug.file);
+    writeFileSync(path, withBug(readFileSync(path, 'utf8'), bug));
     return join(to, 'scripts', script);
   }
+}
+
+/** Makes the named mistake in a file below `packages` while Node loads it. The file on disk does not change. */
+export function plant(bugs: readonly PlantedBug[], name: string): void {
+  const bug = bugs.find((each) => each.name === name);
+  if (bug === undefined) throw new Error(`there is no planted bug "${name}"`);
+  const target = pathToFileURL(resolve(PACKAGES, bug.file)).href;
+  registerHooks({
+    load: (url, context, nextLoad) => {
+      const loaded = nextLoad(url, context);
+      if (url !== target) return loaded;
+      const text = Buffer.from((loaded.source ?? '') as Uint8Array).toString();
+      return { ...loaded, source: withBug(text, bug) };
+    },
+  });
+}
+
+function withBug(text: string, { file, find, replace }: PlantedBug): string {
+  const found = text.split(find).length - 1;
+  if (found !== 1) throw new Error(`${file} must contain this text once, not ${found} times: ${find}`);
+  return text.replace(find, () => replace);
 }

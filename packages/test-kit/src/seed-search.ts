@@ -11,7 +11,7 @@ export interface SeedSearchOptions {
 }
 
 /** The number of scripts that run at once. */
-const LANES = 2;
+const CONCURRENCY = 2;
 const FAILED_SEED = /^seed (\d+): /m;
 
 /**
@@ -32,7 +32,7 @@ export class SeedSearch {
    * @returns the output of the script
    */
   async find(name: string, command: readonly string[]): Promise<string> {
-    if (this.#running < LANES) this.#running++;
+    if (this.#running < CONCURRENCY) this.#running++;
     else await new Promise<void>((resolve) => void this.#waiting.push(resolve));
     try {
       return (await this.#tryKnownSeed(name, command)) ?? (await this.#tryAllSeeds(name, command));

@@ -1,14 +1,27 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 
-/** Ends a test that would hang. Slow and busy machines stay below it. */
-const TIMEOUT_MS = 60_000;
+export interface Finished {
+  /** Null when a signal ended the program. */
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
 
-export interface TestProcessOptions {
+export interface RunOptions {
   /** Variables besides those of this process. */
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
+  /** Standard input; empty by default. */
+  readonly input?: string;
+  /** Ends the program by SIGTERM after this time. */
+  readonly timeoutMs?: number;
 }
+
+/** Ends a test that would hang. Slow and busy machines stay below it. */
+const TIMEOUT_MS = 60_000;
+
+export type TestProcessOptions = Pick<RunOptions, 'env' | 'cwd'>;
 
 /** A running program whose output a test waits for. */
 export class TestProcess {
@@ -93,4 +106,18 @@ export class TestProcess {
   #wake(): void {
     for (const waiter of this.#waiters.splice(0)) waiter();
   }
+}
+
+/** Runs a program to its end. @throws Error when it cannot be started */
+export function run(command: string, args: readonly string[], { env, cwd, input = '', timeoutMs }: RunOptions = {}): Promise<Finished> {
+  return new Promise((resolve, reject) => {
+    const child = spawn(command, args, { stdio: 'pipe', env: { ...process.env, ...env }, cwd, timeout: timeoutMs });
+    const output = { stdout: '', stderr: '' };
+    for (const name of ['stdout', 'stderr'] as const) child[name].setEncoding('utf8').on('data', (text: string) => (output[name] += text));
+    // The program may end without reading its input.
+    child.stdin.on('error', () => undefined);
+    child.stdin.end(input);
+    child.once('error', reject);
+    child.once('close', (code) => resolve({ code, ...output }));
+  });
 }

@@ -1,3 +1,5 @@
+import type { Socket } from 'node:net';
+
 /** The pause grows with the time that the condition takes, so that asking processes does not use up the cores which they need. */
 const PAUSE = { minMs: 10, maxMs: 200, perConditionMs: 5 } as const;
 /** Ends a test that would hang. Slow and busy machines stay below it. */
@@ -40,6 +42,12 @@ export async function until<T>(
     const pauseMs = Math.min(Math.max(PAUSE.minMs, PAUSE.perConditionMs * (performance.now() - startMs)), PAUSE.maxMs);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
+}
+
+/** Resolves when a socket is closed, even by a reset, on which `once` of `node:events` would throw. */
+export async function closed(socket: Socket): Promise<void> {
+  socket.on('error', () => undefined);
+  if (!socket.closed) await new Promise<void>((resolve) => socket.once('close', () => resolve()));
 }
 
 function isReached<T>(value: T): value is Reached<T> {
