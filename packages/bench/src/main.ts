@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { messageOf } from '@lictor/base';
+import { print } from '@lictor/test-kit';
 import { measureRow } from './measure-row.ts';
-import { updatePage } from './page.ts';
 import { meetsGoal, type Row, type RowResult } from './row.ts';
 import { FURTHER_ROWS, LONG_ROWS, ROWS } from './rows/index.ts';
-import { formatRow, plainResult, TABLE_HEAD } from './table.ts';
+import { formatRow, plainResult, TABLE_HEAD, updatePage } from './table.ts';
 import { failScopes } from './targets/scope.ts';
 import { findBaseline, findPeer, isOnPath, LICTOR, ONE_THREAD, type Target } from './targets/target.ts';
 
@@ -77,8 +77,8 @@ async function measureRows(rows: readonly Row[]): Promise<void> {
   }
   print(TABLE_HEAD);
   for (const row of rows) if (!isInterrupted) await measureAndReport(row);
-  const verdicts = results.map(meetsGoal).filter((isMet) => isMet !== undefined);
-  const goals = baseline === undefined ? `${verdicts.filter(Boolean).length} of ${verdicts.length} goals are met. ` : '';
+  const outcomes = results.map(meetsGoal).filter((isMet) => isMet !== undefined);
+  const goals = baseline === undefined ? `${outcomes.filter(Boolean).length} of ${outcomes.length} goals are met. ` : '';
   print(`\n${goals}The run took ${Math.round(process.uptime())} s.`);
   for (const failure of failures) print(failure);
   // A row that has failed may have left a loop that still polls its programs.
@@ -112,8 +112,4 @@ function report(result: RowResult): void {
   const page = updatePage(readFileSync(values.page, 'utf8'), result);
   if (page !== undefined) writeFileSync(values.page, page);
   else process.stderr.write(`The page has no row "${result.row.name}" against ${result.peer?.label ?? 'nothing'}.\n`);
-}
-
-function print(text: string): void {
-  process.stdout.write(`${text}\n`);
 }

@@ -1,4 +1,5 @@
-import { type Load, median, type Sample } from './load/sample.ts';
+import { median } from '@lictor/test-kit';
+import type { Load, Sample } from './load/sample.ts';
 import type { Scope } from './targets/scope.ts';
 import type { Target } from './targets/target.ts';
 
@@ -17,7 +18,7 @@ interface RowHead {
   readonly unit: string;
   /** Whether more or less is better. Ratios are computed so that above 1 always means that Lictor is better. */
   readonly better: 'more' | 'less';
-  readonly goal?: Goal;
+  readonly goal?: Goal | undefined;
   /** The program that Lictor is compared with. Default: Consul. */
   readonly peer?: 'consul' | 'envoy' | 'one thread' | 'none';
   /** A program that has to be on the PATH. */

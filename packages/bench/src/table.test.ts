@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { updatePage } from './page.ts';
 import { meetsGoal, type Row, type RowResult } from './row.ts';
 import { ROWS } from './rows/index.ts';
-import { formatRow } from './table.ts';
+import { formatRow, updatePage } from './table.ts';
 
 const row: Row = { name: 'KV GET', unit: 'req/s', better: 'more', goal: { ratio: 1.3 }, measure: () => Promise.resolve(0) };
 const lictor = { value: 63_812, p99Ms: 1.234, processorUs: 14.71, clientUs: 9, firstSeconds: { value: 30_000, p99Ms: 5, processorUs: 40 } };

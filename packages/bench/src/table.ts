@@ -1,15 +1,16 @@
+import { tableHead, tableRow } from '@lictor/test-kit';
 import type { Sample } from './load/sample.ts';
 import { meetsGoal, ratioOf, type Row, type RowResult } from './row.ts';
 
 /** The columns by their headings. A cell with two figures has Lictor's first. */
-export const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = {
+const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = {
   measurement: ({ row }) => row.name,
   Lictor: ({ row, lictor }) => formatFigures([lictor.value], row.unit),
   peer: ({ row, peer }) => formatFigures([peer?.value], row.unit),
   against: ({ peer }) => peer?.label ?? '-',
   ratio: (result) => formatRatio(ratioOf(result)),
   goal: ({ row }) => formatGoal(row),
-  met: (result) => formatVerdict(meetsGoal(result)),
+  met: (result) => formatMet(meetsGoal(result)),
   p99: (result) => formatFigures(warm(result, 'p99Ms'), 'ms'),
   'processor time': (result) => formatFigures(warm(result, 'processorUs'), 'us'),
   'at first': (result) => formatFigures(first(result, 'value'), result.row.unit),
@@ -18,20 +19,42 @@ export const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = 
   client: (result) => formatFigures(warm(result, 'clientUs'), 'us'),
 };
 
-export const TABLE_HEAD = `${formatCells(Object.keys(COLUMNS))}\n${'|---'.repeat(Object.keys(COLUMNS).length)}|`;
+export const TABLE_HEAD = tableHead(Object.keys(COLUMNS));
 
 export function formatRow(result: RowResult): string {
-  return formatCells(Object.values(COLUMNS).map((cellOf) => cellOf(result)));
-}
-
-export function formatCells(cells: readonly string[]): string {
-  return `| ${cells.join(' | ')} |`;
+  return tableRow(Object.values(COLUMNS).map((cellOf) => cellOf(result)));
 }
 
 /** Converts a result to the form that `--json` writes. */
 export function plainResult(result: RowResult): object {
   const { row, lictor, peer } = result;
   return { name: row.name, unit: row.unit, lictor, peer, ratio: ratioOf(result), goal: row.goal, isMet: meetsGoal(result) };
+}
+
+/**
+ * Writes a result into the rows of a page's tables that have its name, and leaves all other lines as they are. A table chooses its columns by
+ * its headings. The peer's column may be headed by its name and version, such as `Consul 1.21`, and then takes only results against that.
+ *
+ * @returns undefined when no table takes the result
+ */
+export function updatePage(page: string, result: RowResult): string | undefined {
+  const lines = page.split('\n');
+  let headings: readonly string[] = [];
+  let isTaken = false;
+  for (const [position, line] of lines.entries()) {
+    if (lines[position + 1]?.startsWith('|---')) headings = line.split('|').slice(1, -1);
+    if (!line.startsWith(`| ${result.row.name} |`)) continue;
+    const cells = headings.map((heading) => cellOf(heading.trim(), result));
+    if (!cells.every((cell) => cell !== undefined)) continue;
+    lines[position] = tableRow(cells);
+    isTaken = true;
+  }
+  return isTaken ? lines.join('\n') : undefined;
+}
+
+function cellOf(heading: string, result: RowResult): string | undefined {
+  const isPeer = `${result.peer?.label}.`.startsWith(`${heading}.`);
+  return COLUMNS[isPeer ? 'peer' : heading]?.(result);
 }
 
 function warm({ lictor, peer }: RowResult, key: keyof Sample): (number | undefined)[] {
@@ -52,7 +75,7 @@ function formatGoal({ goal = {}, unit }: Row): string {
   return parts.filter(Boolean).join(', ') || '-';
 }
 
-function formatVerdict(isMet: boolean | undefined): string {
+function formatMet(isMet: boolean | undefined): string {
   if (isMet === undefined) return '-';
   return isMet ? 'yes' : '**no**';
 }

@@ -1,6 +1,7 @@
 import { atMostAtATime } from '@lictor/base';
 import { request } from 'undici';
-import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import type { BenchAgent } from '../targets/agent.ts';
+import { BenchCluster } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
 
@@ -32,10 +33,10 @@ export class Fleet {
   readonly cluster: BenchCluster;
   members: readonly FleetMember[] = [];
   /** The server that gets the writes. */
-  entry: BenchServer;
+  entry: BenchAgent;
   readonly #inTurn = atMostAtATime(64);
 
-  private constructor(cluster: BenchCluster, entry: BenchServer) {
+  private constructor(cluster: BenchCluster, entry: BenchAgent) {
     this.cluster = cluster;
     this.entry = entry;
   }

@@ -11,8 +11,8 @@ export interface Caller {
 
 /** A caller reports one of these for each call. */
 export interface CallerEvents {
-  onAnswer(): void;
-  onError(error: Error): void;
+  readonly onAnswer: () => void;
+  readonly onError: (error: Error) => void;
 }
 
 export interface CallersOptions {

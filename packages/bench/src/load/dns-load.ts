@@ -1,7 +1,15 @@
 import { execFile } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { callersLoad, type CallersOptions } from './callers.ts';
 import { type Load, type Metered, p99, type Sample, startMeter } from './sample.ts';
+
+/** One question, and one additional record (RFC 1035, 4.1.1). */
+const SRV_HEADER = Buffer.from('000100000001000000000001', 'hex');
+/** The end of the name, type SRV and class IN, then an OPT record that allows answers of 16 KiB (RFC 6891). */
+const SRV_TAIL = Buffer.from('00002100010000294000000000000000', 'hex');
+const ANSWER_COUNT_AT = 6;
 
 const OUTSTANDING = 32;
 const SOCKETS = 4;
@@ -46,4 +54,27 @@ export function parseDnsReport(report: string, records: number): Sample & { read
   if (!isRight) throw new Error(`wrong answers: ${statistics.replace(/\s+/g, ' ')}`);
   const latenciesMs = Array.from(report.matchAll(/^> NOERROR .* ([\d.]+)$/gm), ([, seconds]) => Number(seconds) * 1000);
   return { answers, value: figureOf(/Queries per second: +([\d.]+)/), p99Ms: p99(latenciesMs) };
+}
+
+/**
+ * A load of SRV queries for the services in turn, from one socket for each caller. Each answer must have `records` records.
+ */
+export function srvLoad(port: number, services: readonly string[], options: CallersOptions & { readonly records: number }): Load {
+  const labelOf = (label: string): Buffer => Buffer.from([label.length, ...Buffer.from(label)]);
+  const queries = services.map((service) => Buffer.concat([SRV_HEADER, ...[service, 'service', 'consul'].map(labelOf), SRV_TAIL]));
+  let next = 0;
+  return callersLoad(options, (events) => {
+    const socket = createSocket('udp4').on('error', events.onError);
+    socket.on('message', (answer) => {
+      const records = answer.readUInt16BE(ANSWER_COUNT_AT);
+      if (records === options.records) events.onAnswer();
+      else events.onError(new Error(`wrong answer: ${records} records`));
+    });
+    let isConnected = false;
+    const send = (): void => {
+      isConnected = true;
+      socket.send(queries[next++ % queries.length] as Buffer);
+    };
+    return { call: () => (isConnected ? send() : socket.connect(port, '127.0.0.1', send)), close: () => void socket.close() };
+  });
 }

@@ -46,11 +46,7 @@ export class HttpConnection {
 
   constructor(port: number, events: CallerEvents) {
     this.#events = events;
-    this.#socket = openConnection(
-      port,
-      (chunk) => this.#onChunk(chunk),
-      (error) => events.onError(error),
-    );
+    this.#socket = openConnection(port, (chunk) => this.#onChunk(chunk), events.onError);
   }
 
   send({ request, expected }: HttpCall): void {

@@ -41,7 +41,7 @@ export function http2Load(port: number, exchange: Http2Exchange, options: Http2O
   const { streamsPerConnection = STREAMS_PER_CONNECTION, tls } = options;
   let client: Http2Client;
   return callersLoad(options, (events, position) => {
-    if (position % streamsPerConnection === 0) client = new Http2Client(port, exchange, (error) => events.onError(error), tls);
+    if (position % streamsPerConnection === 0) client = new Http2Client(port, exchange, events.onError, tls);
     return client.createCaller(events);
   });
 }

@@ -1,6 +1,7 @@
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { framed } from '../fleet/raw-grpc.ts';
 import type { CallersOptions } from './callers.ts';
 import { httpCall, httpLoad } from './http-load.ts';
 import { createHttp2Application, type Http2Exchange, http2Load } from './http2-load.ts';
@@ -42,11 +43,11 @@ export const HTTP2: Protocol = overHttp2('http2', HTTP2_GET);
 const GRPC_CALL: Http2Exchange = {
   request: {
     headers: { ':method': 'POST', ...ORIGIN, ':path': '/bench.Items/Get', 'content-type': 'application/grpc', te: 'trailers' },
-    body: grpcMessage(PATH),
+    body: framed(Buffer.from(PATH)),
   },
   response: {
     headers: { ':status': '200', 'content-type': 'application/grpc' },
-    body: grpcMessage(BODY),
+    body: framed(Buffer.from(BODY)),
     trailers: { 'grpc-status': '0' },
   },
 };
@@ -68,11 +69,4 @@ export async function verifyGrpc(port: number): Promise<void> {
 
 function overHttp2(name: Protocol['name'], exchange: Http2Exchange): Protocol {
   return { name, createApplication: () => createHttp2Application(exchange), load: (port, options) => http2Load(port, exchange, options) };
-}
-
-/** A message follows a byte that says that it is not compressed, and its length. */
-function grpcMessage(text: string): Buffer {
-  const message = Buffer.concat([Buffer.alloc(5), Buffer.from(text)]);
-  message.writeUInt32BE(text.length, 1);
-  return message;
 }

@@ -1,3 +1,5 @@
+import { quantile } from '@lictor/test-kit';
+
 /** What one measurement has found. */
 export interface Sample {
   /** The figure in the unit of its row, such as a rate. */
@@ -30,12 +32,6 @@ export function startMeter(program: Metered): (requests: number) => Sample {
   };
 }
 
-export function median(values: readonly number[]): number {
-  const sorted = Float64Array.from(values).sort();
-  const middle = Math.floor(sorted.length / 2);
-  return sorted.length % 2 === 1 ? (sorted[middle] ?? Number.NaN) : ((sorted[middle - 1] ?? 0) + (sorted[middle] ?? 0)) / 2;
-}
-
 export function p99(values: readonly number[]): number {
-  return Float64Array.from(values).sort()[Math.floor(values.length * 0.99)] ?? Number.NaN;
+  return quantile(values, 0.99);
 }

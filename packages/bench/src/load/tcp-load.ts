@@ -53,7 +53,7 @@ function createEchoCaller(port: number, events: CallerEvents): Caller {
     received = end % MESSAGE.length;
     if (received === 0) events.onAnswer();
   };
-  const socket = openConnection(port, onChunk, (error) => events.onError(error));
+  const socket = openConnection(port, onChunk, events.onError);
   return { call: () => void socket.write(MESSAGE), close: () => socket.destroy() };
 }
 

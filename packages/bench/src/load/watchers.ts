@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type HttpCall, httpCall, HttpConnection } from './http-load.ts';
 import { type Metered, p99, type Sample, startMeter } from './sample.ts';
 
-const LOOK_EVERY_MS = 100;
-/** An agent that uses no more processor time than this between two looks has nothing to do. */
+const POLL_MS = 100;
+/** An agent that uses no more processor time than this between two polls has nothing to do. */
 const IDLE_MS = 10;
 /** Connections are opened in groups, so that they do not overflow the listener's backlog. */
 const OPENED_AT_ONCE = 200;
@@ -77,9 +77,9 @@ export class Watchers {
 }
 
 async function untilIdle(agent: Metered): Promise<void> {
-  for (let idleLooks = 0; idleLooks < 2; ) {
+  for (let idlePolls = 0; idlePolls < 2; ) {
     const beforeMs = agent.processorMs();
-    await sleep(LOOK_EVERY_MS);
-    idleLooks = agent.processorMs() - beforeMs > IDLE_MS ? 0 : idleLooks + 1;
+    await sleep(POLL_MS);
+    idlePolls = agent.processorMs() - beforeMs > IDLE_MS ? 0 : idlePolls + 1;
   }
 }

@@ -1,15 +1,16 @@
+import { MANAGEMENT_TOKEN } from '@lictor/test-kit';
 import { type HttpCall, httpCall, httpLoad } from '../load/http-load.ts';
 import type { Load, Sample } from '../load/sample.ts';
 import { sendAll } from '../load/send-all.ts';
 import { inTurns } from '../measure-row.ts';
 import type { Row } from '../row.ts';
-import { DevAgent, MANAGEMENT_TOKEN } from '../targets/dev-agent.ts';
+import { DevAgent } from '../targets/agent.ts';
 import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
+import { costRow, shareMeasurement } from './define.ts';
 import { authorizeBody } from './http.ts';
 import { registerInstances, TEN_INSTANCES } from './instances.ts';
 import { getCall, VALUE } from './keys.ts';
-import { shareMeasurement } from './shared-measurement.ts';
 
 const WARM_UP_MS = 2000;
 const TURNS = 32;
@@ -29,22 +30,22 @@ type Prepare = (agent: DevAgent, token: string) => Promise<HttpCall>;
 
 /** Measurements of what ACLs add to a request's cost, and of whether that depends on the number of tokens. */
 export const aclRows: readonly Row[] = [
-  ...costRows('KV GET', 1.3, async (agent, token) => {
+  ...overheadRows('KV GET', 1.3, async (agent, token) => {
     await putKey(agent);
     return getCall(0, '', token);
   }),
-  ...costRows('health', 1.5, async (agent, token) => {
+  ...overheadRows('health', 1.5, async (agent, token) => {
     await registerInstances(agent.port, TEN_INSTANCES, MANAGEMENT_TOKEN);
     return httpCall('GET', '/v1/health/service/svc-0?passing', 'check-9', { token });
   }),
-  ...costRows('authorize', 1.5, async (agent, token) =>
+  ...overheadRows('authorize', 1.5, async (agent, token) =>
     httpCall('POST', '/v1/agent/connect/authorize', 'Authorized', { body: await authorizeBody(agent), token }),
   ),
   ...manyTokenRows(),
 ];
 
 /** Compares an agent without ACLs and one with them. Both get identical requests, so that both pay for parsing the token header. */
-function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
+function overheadRows(name: string, ratio: number, prepare: Prepare): Row[] {
   const read = shareMeasurement(async (target, scope) => {
     const open = await DevAgent.start(target, scope);
     const guarded = await startWithTokens(target, scope, 1, 1);
@@ -54,13 +55,7 @@ function costRows(name: string, ratio: number, prepare: Prepare): Row[] {
   return [
     { ...rate, name: `ACLs off: ${name}`, measure: read(([off]) => off) },
     { ...rate, name: `ACLs on: ${name}`, measure: read(([, on]) => on) },
-    {
-      name: `ACLs on against off: processor time of ${name}`,
-      unit: '%',
-      better: 'less',
-      goal: { atMost: 103 },
-      measure: read(relativeCost),
-    },
+    costRow(`ACLs on against off: processor time of ${name}`, '%', { atMost: 103 }, read(relativeCost)),
   ];
 }
 

@@ -1,7 +1,8 @@
 import { type HttpCall, httpCall } from '../load/http-load.ts';
 import { sendAll } from '../load/send-all.ts';
 import type { Row } from '../row.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
+import { DevAgent } from '../targets/agent.ts';
+import { costRow } from './define.ts';
 import { rateRow } from './http.ts';
 
 const INSTANCES = 20_000;
@@ -14,19 +15,13 @@ export const catalogRows: readonly Row[] = [
     await sendAll(port, scope.sized(INSTANCES), registration);
     return [httpCall('GET', '/v1/catalog/services', '"svc-0"')];
   }),
-  {
-    name: 'memory for 20,000 instances',
-    unit: 'MiB',
-    better: 'less',
-    goal: { atMost: 160 },
-    measure: async (target, scope) => {
-      const agent = await DevAgent.start(target, scope);
-      await sendAll(agent.port, 100, registration);
-      const beforeMib = agent.rssMib();
-      await sendAll(agent.port, scope.sized(INSTANCES), registration);
-      return agent.rssMib() - beforeMib;
-    },
-  },
+  costRow('memory for 20,000 instances', 'MiB', { atMost: 160 }, async (target, scope) => {
+    const agent = await DevAgent.start(target, scope);
+    await sendAll(agent.port, 100, registration);
+    const beforeMib = agent.rssMib();
+    await sendAll(agent.port, scope.sized(INSTANCES), registration);
+    return agent.rssMib() - beforeMib;
+  }),
 ];
 
 function registration(position: number): HttpCall {

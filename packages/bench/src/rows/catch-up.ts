@@ -3,16 +3,17 @@ import { until } from '@lictor/test-kit';
 import { httpLoad } from '../load/http-load.ts';
 import { sendAll } from '../load/send-all.ts';
 import type { Row } from '../row.ts';
-import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import type { BenchAgent } from '../targets/agent.ts';
+import { BenchCluster } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
+import { sharedRows } from './define.ts';
 import { putCall, putCalls, VALUE } from './keys.ts';
-import { shareMeasurement } from './shared-measurement.ts';
 
 const BEHIND_ENTRIES = 200_000;
 const KEYS = 10_000;
 const MARKER = '/v1/kv/marker';
-const LOOK_EVERY_MS = 20;
+const POLL_MS = 20;
 const WAIT_MS = 120_000;
 
 interface Measured {
@@ -23,26 +24,12 @@ interface Measured {
   readonly oldAnswers: number;
 }
 
-const read = shareMeasurement(measure);
-const row = { better: 'less', rounds: 1, unit: 'ms' } as const;
-
 /** Measurements of a follower that starts again after it has missed 200,000 writes. Eight clients keep writing meanwhile. */
-export const catchUpRows: readonly Row[] = [
-  {
-    ...row,
-    name: 'catch-up: a follower 200,000 entries behind is current',
-    goal: { atMost: 1000 },
-    measure: read(({ currentMs }) => currentMs),
-  },
-  { ...row, name: 'catch-up: the same from its first answer', measure: read(({ afterStartMs }) => afterStartMs) },
-  {
-    ...row,
-    name: 'catch-up: stale reads with old data',
-    unit: 'reads',
-    goal: { atMost: 0 },
-    measure: read(({ oldAnswers }) => oldAnswers),
-  },
-];
+export const catchUpRows: readonly Row[] = sharedRows('catch-up:', { rounds: 1 }, measure, [
+  ['a follower 200,000 entries behind is current', 'ms', ({ currentMs }) => currentMs, { atMost: 1000 }],
+  ['the same from its first answer', 'ms', ({ afterStartMs }) => afterStartMs],
+  ['stale reads with old data', 'reads', ({ oldAnswers }) => oldAnswers, { atMost: 0 }],
+]);
 
 async function measure(target: Target, scope: Scope): Promise<Measured> {
   const cluster = await BenchCluster.start(target, scope);
@@ -65,7 +52,7 @@ async function measure(target: Target, scope: Scope): Promise<Measured> {
 }
 
 /** A stale read alone does not show that a follower is current, because it may be forwarded. The follower's own index must show it too. */
-async function restart(follower: BenchServer, missedIndex: number): Promise<Measured> {
+async function restart(follower: BenchAgent, missedIndex: number): Promise<Measured> {
   const startedMs = performance.now();
   follower.start();
   await until(() => follower.get('/v1/agent/self', WAIT_MS), 'the follower answers');
@@ -76,7 +63,7 @@ async function restart(follower: BenchServer, missedIndex: number): Promise<Meas
     const response = await fetch(`http://127.0.0.1:${follower.port}${MARKER}?stale&raw`);
     if ((await response.text()) === VALUE && hasApplied) break;
     if (response.status === 404) oldAnswers++;
-    await sleep(LOOK_EVERY_MS);
+    await sleep(POLL_MS);
   }
   const nowMs = performance.now();
   return { currentMs: nowMs - startedMs, afterStartMs: nowMs - answeredMs, oldAnswers };

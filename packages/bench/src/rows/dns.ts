@@ -1,9 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { dnsLoad } from '../load/dns-load.ts';
+import { dnsLoad, srvLoad } from '../load/dns-load.ts';
 import type { Row } from '../row.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
+import { DevAgent } from '../targets/agent.ts';
 import { registerInstances } from './instances.ts';
+
+const LARGE_SERVICES = 40;
+const LARGE_INSTANCES_EACH = 60;
+
+const SECOND_CORE = { unit: 'req/s', better: 'more', goal: { ratio: 1.6 }, peer: 'one thread', warmUpMs: 3000 } as const;
 
 const SERVICES = 500;
 const INSTANCES_EACH = 3;
@@ -25,3 +30,17 @@ export const dnsRows: readonly Row[] = ['A', 'SRV'].map((type) => ({
     return dnsLoad(agent.dnsPort, { program: agent, queryFile, records: INSTANCES_EACH });
   },
 }));
+
+/** Measurements of an agent that may start threads against one that may not. The client needs little of the machine. */
+export const dnsThreadRows: readonly Row[] = [
+  {
+    ...SECOND_CORE,
+    name: 'a second core: DNS SRV of 60 instances',
+    start: async (target, scope) => {
+      const agent = await DevAgent.start(target, scope);
+      await registerInstances(agent.port, { instances: LARGE_SERVICES * LARGE_INSTANCES_EACH, services: LARGE_SERVICES, nodes: NODES });
+      const services = Array.from({ length: LARGE_SERVICES }, (_, service) => `svc-${service}`);
+      return srvLoad(agent.dnsPort, services, { program: agent, callers: 128, records: LARGE_INSTANCES_EACH });
+    },
+  },
+];

@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '@lictor/test-kit';
+import { median, until } from '@lictor/test-kit';
 import { FleetAgents } from '../fleet/agents.ts';
+import { Fleet, SIDECARS_PER_NODE } from '../fleet/fleet.ts';
 import { FleetProxies } from '../fleet/proxies.ts';
 import { writeDuring } from '../load/quiet-writer.ts';
-import { median } from '../load/sample.ts';
 import type { Row } from '../row.ts';
-import { Fleet, SIDECARS_PER_NODE } from '../fleet/fleet.ts';
 import type { Scope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
-import { shareMeasurement } from './shared-measurement.ts';
+import { type Figure, sharedRows } from './define.ts';
 
 const PROXIES = 5000;
 const AGENTS = 2000;
@@ -25,9 +24,6 @@ interface Cost {
   readonly processorMs: number;
 }
 
-/** A figure of a shared measurement, with the most that it should be. */
-type Figure<Outcome> = readonly [name: string, unit: string, read: (outcome: Outcome) => number, atMost?: number];
-
 const HERDS = {
   roll: '500 instances roll at 50 a second',
   rotation: 'the CA rotates',
@@ -39,17 +35,17 @@ const HERDS = {
 type Herd = keyof typeof HERDS;
 
 export const fleetRows: readonly Row[] = [
-  ...rowsOf('fleet of proxies', 'consul', measureProxies, [
-    ['a changed instance reaches the last', 'ms', ({ change }) => change.tookMs, 1000],
-    ['processor time for that, each', 'ms', ({ change }) => change.processorMs, 0.2],
-    ['an intention for * reaches the last', 'ms', ({ intention }) => intention.tookMs, 1000],
-    ['changed proxy-defaults reach the last', 'ms', ({ defaults }) => defaults.tookMs, 1000],
-    ['processor time to connect one', 'ms', ({ connect }) => connect.processorMs, 5],
+  ...sharedRows('fleet of proxies:', { peer: 'consul', rounds: 1 }, measureProxies, [
+    ['a changed instance reaches the last', 'ms', ({ change }) => change.tookMs, { atMost: 1000 }],
+    ['processor time for that, each', 'ms', ({ change }) => change.processorMs, { atMost: 0.2 }],
+    ['an intention for * reaches the last', 'ms', ({ intention }) => intention.tookMs, { atMost: 1000 }],
+    ['changed proxy-defaults reach the last', 'ms', ({ defaults }) => defaults.tookMs, { atMost: 1000 }],
+    ['processor time to connect one', 'ms', ({ connect }) => connect.processorMs, { atMost: 5 }],
     ['processor time of an idle second, each', 'us', ({ idleUs }) => idleUs],
-    ['memory for each, connected', 'KiB', ({ connectedKib }) => connectedKib, 100],
-    ['memory for each, after three changes', 'KiB', ({ changedKib }) => changedKib, 100],
+    ['memory for each, connected', 'KiB', ({ connectedKib }) => connectedKib, { atMost: 100 }],
+    ['memory for each, after three changes', 'KiB', ({ changedKib }) => changedKib, { atMost: 100 }],
   ]),
-  ...rowsOf('fleet of agents', 'none', measureAgents, [
+  ...sharedRows('fleet of agents:', { peer: 'none', rounds: 1 }, measureAgents, [
     ['a changed instance reaches the last', 'ms', ({ change }) => change.tookMs],
     ['processor time for that, each agent', 'ms', ({ change }) => change.processorMs * SIDECARS_PER_NODE],
     ['processor time to connect one', 'ms', ({ connect }) => connect.processorMs * SIDECARS_PER_NODE],
@@ -58,35 +54,17 @@ export const fleetRows: readonly Row[] = [
     ['memory of one server with the catalog and tokens', 'MiB', ({ stateMib }) => stateMib],
     ['memory of one server with its agents too', 'MiB', ({ servingMib }) => servingMib],
   ]),
-  ...rowsOf(
-    'herd',
-    'none',
+  ...sharedRows(
+    'herd:',
+    { peer: 'none', rounds: 1 },
     measureHerds,
     (Object.keys(HERDS) as Herd[]).flatMap((herd): Figure<Awaited<ReturnType<typeof measureHerds>>>[] => [
       [`${HERDS[herd]}: done after`, 's', (outcome) => outcome[herd].tookMs / 1000],
-      [`${HERDS[herd]}: slowest write`, 'ms', (outcome) => outcome[herd].slowestMs, 250],
-      [`${HERDS[herd]}: failed writes, elections and removed resources`, 'faults', (outcome) => outcome[herd].faults, 0],
+      [`${HERDS[herd]}: slowest write`, 'ms', (outcome) => outcome[herd].slowestMs, { atMost: 250 }],
+      [`${HERDS[herd]}: failed writes, elections and removed resources`, 'faults', (outcome) => outcome[herd].faults, { atMost: 0 }],
     ]),
   ),
 ];
-
-function rowsOf<Outcome>(
-  title: string,
-  peer: 'consul' | 'none',
-  measure: (target: Target, scope: Scope) => Promise<Outcome>,
-  figures: readonly Figure<NoInfer<Outcome>>[],
-): Row[] {
-  const shared = shareMeasurement(measure);
-  return figures.map(([name, unit, read, atMost]) => ({
-    name: `${title}: ${name}`,
-    unit,
-    better: 'less',
-    peer,
-    rounds: 1,
-    ...(atMost !== undefined && { goal: { atMost } }),
-    measure: shared(read),
-  }));
-}
 
 async function measureProxies(target: Target, scope: Scope) {
   const fleet = await Fleet.start(target, scope, scope.sized(PROXIES));

@@ -1,7 +1,7 @@
 import type { CaRoots } from '@lictor/protocol/internal';
 import { type HttpCall, httpCall, httpLoad } from '../load/http-load.ts';
 import type { Goal, Row } from '../row.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
+import { DevAgent } from '../targets/agent.ts';
 import type { Scope } from '../targets/scope.ts';
 import { registerInstances, TEN_INSTANCES } from './instances.ts';
 import { getCall, putCall, putCalls, putKeys, WRITTEN_KEYS } from './keys.ts';

@@ -1,25 +1,21 @@
 import type { Row } from '../row.ts';
 import { aclRows } from './acl.ts';
-import { agentRows } from './agent.ts';
+import { agentRows, clientRows } from './agent.ts';
 import { catalogRows } from './catalog.ts';
 import { catchUpRows } from './catch-up.ts';
-import { clientWatcherRows } from './client-watchers.ts';
-import { clientRows } from './clients.ts';
-import { dnsRows } from './dns.ts';
+import { dnsRows, dnsThreadRows } from './dns.ts';
 import { fleetRows } from './fleet.ts';
 import { furtherHttpRows, httpRows } from './http.ts';
 import { nodeProxyRows } from './node-proxy.ts';
-import { raftFaultRows } from './raft-faults.ts';
 import { raftLargeRows } from './raft-large.ts';
 import { furtherRaftLoadRows, raftLoadRows } from './raft-load.ts';
-import { raftRestartRows } from './raft-restart.ts';
+import { raftFaultRows, raftRestartRows } from './raft-faults.ts';
 import { sdkRows } from './sdk.ts';
 import { sidecarThreadRows } from './sidecar-threads.ts';
 import { builtInSidecarRows, sidecarRows } from './sidecars.ts';
 import { snapshotRows } from './snapshot.ts';
 import { stormRows } from './storms.ts';
-import { threadRows } from './threads.ts';
-import { watcherRows } from './watchers.ts';
+import { clientWatcherRows, watcherRows } from './watchers.ts';
 
 /** The rows of a run without options. The slowest come last, so that a run that is cut short has most rows. */
 export const ROWS: readonly Row[] = [
@@ -27,7 +23,7 @@ export const ROWS: readonly Row[] = [
   ...dnsRows,
   ...watcherRows,
   ...agentRows,
-  ...threadRows,
+  ...dnsThreadRows,
   ...sidecarThreadRows,
   ...raftLoadRows,
   ...sidecarRows,

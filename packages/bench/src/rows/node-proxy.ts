@@ -2,12 +2,12 @@ import { HTTP1 } from '../load/protocols.ts';
 import { type Load, p99 } from '../load/sample.ts';
 import { inTurns } from '../measure-row.ts';
 import { type Row, summarize } from '../row.ts';
+import { DevAgent } from '../targets/agent.ts';
 import type { BenchProgram } from '../targets/bench-program.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
 import type { Scope } from '../targets/scope.ts';
-import { createProxy, type Destination, registerService, startDestination, untilCarried } from '../targets/sidecars.ts';
+import { createProxy, type Destination, registerService, startDestination, untilReachable } from '../targets/sidecars.ts';
 import type { Target } from '../targets/target.ts';
-import { shareMeasurement } from './shared-measurement.ts';
+import { sharedRows } from './define.ts';
 
 const SERVICES = 50;
 const IDLE_MS = 2000;
@@ -15,31 +15,15 @@ const LOAD_MS = 1500;
 /** The quiet service gets about 700 requests a second. */
 const QUIET = { callers: 4, pauseMs: 5, valueFrom: p99 };
 
-interface Measured {
-  readonly rssMib: number;
-  readonly addedMibEach: number;
-  readonly aloneMs: number;
-  readonly besideBusyMs: number;
-}
-
-const read = shareMeasurement(measure);
-const row = { better: 'less', peer: 'none', rounds: 1 } as const;
-
 /** Measurements of one process that serves all sidecars of an agent. Each service speaks HTTP/1.1 and calls one other. */
-export const nodeProxyRows: readonly Row[] = [
-  { ...row, name: 'node proxy: memory with 50 services', unit: 'MiB', goal: { atMost: 250 }, measure: read(({ rssMib }) => rssMib) },
-  {
-    ...row,
-    name: 'node proxy: memory for each of 50 more idle services',
-    unit: 'MiB',
-    goal: { atMost: 2 },
-    measure: read(({ addedMibEach }) => addedMibEach),
-  },
-  { ...row, name: 'node proxy: p99 of a quiet service alone', unit: 'ms', measure: read(({ aloneMs }) => aloneMs) },
-  { ...row, name: 'node proxy: p99 of a quiet service beside a busy one', unit: 'ms', measure: read(({ besideBusyMs }) => besideBusyMs) },
-];
+export const nodeProxyRows: readonly Row[] = sharedRows('node proxy:', { peer: 'none', rounds: 1 }, measure, [
+  ['memory with 50 services', 'MiB', ({ rssMib }) => rssMib, { atMost: 250 }],
+  ['memory for each of 50 more idle services', 'MiB', ({ addedMibEach }) => addedMibEach, { atMost: 2 }],
+  ['p99 of a quiet service alone', 'ms', ({ aloneMs }) => aloneMs],
+  ['p99 of a quiet service beside a busy one', 'ms', ({ besideBusyMs }) => besideBusyMs],
+]);
 
-async function measure(target: Target, scope: Scope): Promise<Measured> {
+async function measure(target: Target, scope: Scope) {
   const agent = await DevAgent.start(target, scope);
   const proxy = createProxy(scope, agent, ['-all']);
   proxy.start();
@@ -66,7 +50,7 @@ async function addServices(scope: Scope, agent: DevAgent, proxy: BenchProgram, p
   for (const [position, service] of services.entries()) {
     await registerService(agent, service, [services[(position + 1) % SERVICES] as Destination]);
   }
-  for (const service of services) await untilCarried(service, [proxy]);
+  for (const service of services) await untilReachable(service, [proxy]);
   await scope.pause(IDLE_MS);
   return services;
 }

@@ -1,6 +1,8 @@
 import { until } from '@lictor/test-kit';
 import type { Row } from '../row.ts';
-import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import type { BenchAgent, Gauge } from '../targets/agent.ts';
+import { BenchCluster } from '../targets/cluster.ts';
+import { costRow } from './define.ts';
 import { putKeys } from './keys.ts';
 
 const KEYS = 100_000;
@@ -10,13 +12,9 @@ const LISTS = 5;
 
 /** Measurements of how large responses delay other requests. */
 export const raftLargeRows: readonly Row[] = [
-  {
-    name: `raft GET of ${KEYS.toLocaleString('en')} keys via follower`,
-    unit: 'ms',
-    better: 'less',
-    goal: { ratio: 1 },
-    measure: async (target, scope) => listMs(await BenchCluster.start(target, scope), scope.sized(KEYS)),
-  },
+  costRow(`raft GET of ${KEYS.toLocaleString('en')} keys via follower`, 'ms', { ratio: 1 }, async (target, scope) =>
+    listMs(await BenchCluster.start(target, scope), scope.sized(KEYS)),
+  ),
   {
     name: `raft longest loop delay of leader and follower, GET of ${KEYS.toLocaleString('en')} keys via follower`,
     unit: 'ms',
@@ -40,10 +38,10 @@ async function loopDelayMs(cluster: BenchCluster, keys: number): Promise<number>
   await Promise.all([newReport(leader), newReport(follower)]);
   for (let count = 0; count < LISTS; count++) await list(follower);
   const reports = await Promise.all([newReport(leader), newReport(follower)]);
-  return Math.max(...reports.map(({ Gauges }) => Gauges.find(({ Name }) => Name.endsWith('event_loop_delay.max'))?.Value ?? Number.NaN));
+  return Math.max(...reports.map((gauges) => gauges.find(({ Name }) => Name.endsWith('event_loop_delay.max'))?.Value ?? Number.NaN));
 }
 
-async function fill(cluster: BenchCluster, keys: number): Promise<BenchServer> {
+async function fill(cluster: BenchCluster, keys: number): Promise<BenchAgent> {
   const { port } = await cluster.ready();
   await putKeys(port, keys);
   const follower = await cluster.follower();
@@ -51,27 +49,15 @@ async function fill(cluster: BenchCluster, keys: number): Promise<BenchServer> {
   return follower;
 }
 
-async function list(server: BenchServer): Promise<void> {
+async function list(server: BenchAgent): Promise<void> {
   if ((await server.get(LIST, ANSWER_MS)) === undefined) throw new Error('no list');
 }
 
-interface Report {
-  readonly Gauges: readonly { readonly Name: string; readonly Value: number }[];
-}
-
 /** Waits for the agent's next event-loop metrics, which it publishes every ten seconds for the interval just ended. */
-async function newReport(server: BenchServer): Promise<Report> {
-  const read = (): Promise<string | undefined> => server.get('/v1/agent/metrics');
-  const delaysOf = (text: string | undefined): string =>
-    JSON.stringify(gaugesOf(text).filter(({ Name }) => Name.includes('event_loop_delay')));
-  const before = delaysOf(await read());
-  const text = await until(async () => {
-    const now = await read();
-    return now !== undefined && delaysOf(now) !== before ? now : undefined;
+async function newReport(server: BenchAgent): Promise<Gauge[]> {
+  const before = JSON.stringify(await server.loopDelays());
+  return until(async () => {
+    const now = await server.loopDelays();
+    return now.length > 0 && JSON.stringify(now) !== before && now;
   }, 'a new report');
-  return { Gauges: gaugesOf(text) };
-}
-
-function gaugesOf(text: string | undefined): Report['Gauges'] {
-  return (JSON.parse(text ?? '{"Gauges":[]}') as Report).Gauges;
 }

@@ -48,7 +48,5 @@ function loadRow(name: string, ratio: number, via: 'leader' | 'follower', caller
 async function loopDelayMs(cluster: BenchCluster, durationMs: number): Promise<number> {
   const leader = await cluster.ready();
   await httpLoad(leader.port, putCalls(), { callers: 256, program: cluster })(durationMs);
-  const text = (await leader.get('/v1/agent/metrics')) ?? '{"Gauges":[]}';
-  const { Gauges } = JSON.parse(text) as { Gauges: { Name: string; Value: number }[] };
-  return Gauges.find(({ Name }) => Name.endsWith('runtime.event_loop_delay.p99'))?.Value ?? Number.NaN;
+  return (await leader.loopDelays()).find(({ Name }) => Name.endsWith('runtime.event_loop_delay.p99'))?.Value ?? Number.NaN;
 }

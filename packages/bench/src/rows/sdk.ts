@@ -6,8 +6,8 @@ import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
 import { Agent } from 'undici';
 import type { Row } from '../row.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
-import { shareMeasurement } from './shared-measurement.ts';
+import { DevAgent } from '../targets/agent.ts';
+import { shareMeasurement } from './define.ts';
 
 const BODY = 'x'.repeat(256);
 const TURNS = 12;

@@ -1,12 +1,11 @@
 import type { IssuedCert } from '@lictor/protocol/internal';
-import { until } from '@lictor/test-kit';
 import { createHttp2Application, type Http2Exchange, http2Load } from '../load/http2-load.ts';
 import { HTTP2, HTTP2_GET } from '../load/protocols.ts';
 import type { Load } from '../load/sample.ts';
 import type { Row } from '../row.ts';
-import { DevAgent } from '../targets/dev-agent.ts';
+import { DevAgent } from '../targets/agent.ts';
 import type { Scope } from '../targets/scope.ts';
-import { createProxy, registerService, startDestination } from '../targets/sidecars.ts';
+import { createProxy, registerService, startDestination, untilAnswered } from '../targets/sidecars.ts';
 import type { Target } from '../targets/target.ts';
 
 const CONNECTIONS = 8;
@@ -62,10 +61,6 @@ async function startCallee(target: Target, scope: Scope): Promise<Load> {
     streamsPerConnection: STREAMS_PER_CONNECTION,
     tls: { cert, key, ALPNProtocols: ['h2'], rejectUnauthorized: false },
   });
-  const isCarried = (): Promise<boolean> => {
-    sidecar.mustRun();
-    return load(0).then(Boolean, () => false);
-  };
-  await until(isCarried, 'a request reaches the application');
+  await untilAnswered(load, api.name, [sidecar]);
   return load;
 }

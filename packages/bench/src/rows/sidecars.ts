@@ -1,10 +1,12 @@
+import { median } from '@lictor/test-kit';
 import { GRPC, HTTP1, HTTP2, type Protocol, TCP, verifyGrpc } from '../load/protocols.ts';
-import { type Load, median } from '../load/sample.ts';
+import type { Load } from '../load/sample.ts';
 import { connectionLoad, echoLoad, streamLoad, TcpApplication } from '../load/tcp-load.ts';
 import type { Row } from '../row.ts';
 import type { Scope } from '../targets/scope.ts';
 import { type Sidecars, startSidecars } from '../targets/sidecars.ts';
 import type { Target } from '../targets/target.ts';
+import { costRow } from './define.ts';
 
 const CALLERS = 32;
 const MEMORY_LOAD_MS = 2000;
@@ -25,13 +27,12 @@ export const sidecarRows: readonly Row[] = [
 
 /** Measurements of built-in sidecars against those of Consul. */
 export const builtInSidecarRows: readonly Row[] = [
-  {
-    name: 'proxy: first echo of two sidecars',
-    unit: 'ms',
-    better: 'less',
-    goal: { atMost: 1500 },
-    measure: async (target, scope) => (await startSidecars(target, scope, [TCP])).startMs,
-  },
+  costRow(
+    'proxy: first echo of two sidecars',
+    'ms',
+    { atMost: 1500 },
+    async (target, scope) => (await startSidecars(target, scope, [TCP])).startMs,
+  ),
   {
     name: 'proxy: new connections',
     unit: 'conn/s',

@@ -2,12 +2,13 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { until } from '@lictor/test-kit';
 import type { Row } from '../row.ts';
-import { BenchCluster, type BenchServer } from '../targets/cluster.ts';
+import type { BenchAgent } from '../targets/agent.ts';
+import { BenchCluster } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
 import { findPeer, type Target } from '../targets/target.ts';
+import { shareMeasurement } from './define.ts';
 import { type CatalogShape, registerInstances } from './instances.ts';
 import { putKeys, VALUE } from './keys.ts';
-import { shareMeasurement } from './shared-measurement.ts';
 
 const KEYS = 500_000;
 const INSTANCES = 100_000;
@@ -15,12 +16,6 @@ const NODES = 5000;
 const SERVICES = 1000;
 const WARM_UP_WRITES = 200;
 const WAIT_MS = 240_000;
-
-interface Measured {
-  readonly saveMs: number;
-  readonly slowestWriteMs: number;
-  readonly restoreMs: number;
-}
 
 let consulArchive: Blob | undefined;
 const read = shareMeasurement(measure);
@@ -40,7 +35,7 @@ export const snapshotRows: readonly Row[] = [
   },
 ];
 
-async function measure(target: Target, scope: Scope): Promise<Measured> {
+async function measure(target: Target, scope: Scope) {
   const server = await startFilledServer(target, scope);
   const { archive, ...saved } = await saveWhileWriting(server);
   await server.kill();
@@ -60,17 +55,17 @@ async function loadConsulArchive(scope: Scope): Promise<Blob> {
   const consul = findPeer('consul');
   if (consul === undefined) throw new Error('LICTOR_BENCH_CONSUL is not set');
   const server = await startFilledServer(consul, scope);
-  const archive = await callSnapshot(server, { method: 'GET' });
+  const archive = await save(server);
   await server.kill();
   if (file) await writeFile(file, await archive.bytes());
   return archive;
 }
 
-async function startServer(target: Target, scope: Scope): Promise<BenchServer> {
+async function startServer(target: Target, scope: Scope): Promise<BenchAgent> {
   return (await BenchCluster.start(target, scope, 1)).ready();
 }
 
-async function startFilledServer(target: Target, scope: Scope): Promise<BenchServer> {
+async function startFilledServer(target: Target, scope: Scope): Promise<BenchAgent> {
   const server = await startServer(target, scope);
   await putKeys(server.port, scope.sized(KEYS));
   await registerInstances(server.port, catalogOf(scope));
@@ -82,7 +77,7 @@ function catalogOf(scope: Scope): CatalogShape {
 }
 
 /** Downloads a snapshot while one client writes a key again and again. */
-async function saveWhileWriting(server: BenchServer): Promise<{ archive: Blob; saveMs: number; slowestWriteMs: number }> {
+async function saveWhileWriting(server: BenchAgent): Promise<{ archive: Blob; saveMs: number; slowestWriteMs: number }> {
   const timeWrite = async (): Promise<number> => {
     const sentMs = performance.now();
     if (!(await server.put('/v1/kv/written', VALUE, WAIT_MS))) throw new Error('a write failed');
@@ -96,17 +91,17 @@ async function saveWhileWriting(server: BenchServer): Promise<{ archive: Blob; s
     return slowestMs;
   };
   const startedMs = performance.now();
-  const saving = callSnapshot(server, { method: 'GET' }).finally(() => (isSaving = false));
+  const saving = save(server).finally(() => (isSaving = false));
   const [archive, slowestWriteMs] = await Promise.all([saving, write()]);
   return { archive, saveMs: performance.now() - startedMs, slowestWriteMs };
 }
 
 /** Returns the time from the upload of the archive to an empty server until the server answers with its last key and its last check. */
-async function restore(server: BenchServer, archive: Blob, scope: Scope): Promise<number> {
+async function restore(server: BenchAgent, archive: Blob, scope: Scope): Promise<number> {
   const keys = scope.sized(KEYS);
   const { instances, nodes } = catalogOf(scope);
   const startedMs = performance.now();
-  await callSnapshot(server, { method: 'PUT', body: archive });
+  await server.api('PUT', '/v1/snapshot', archive);
   const hasLastRows = async (): Promise<boolean> =>
     (await server.get(`/v1/kv/bench/${keys - 1}?raw`)) === VALUE &&
     (await server.get(`/v1/health/node/node-${(instances - 1) % nodes}`))?.includes(`"check-${instances - 1}"`) === true;
@@ -114,8 +109,6 @@ async function restore(server: BenchServer, archive: Blob, scope: Scope): Promis
   return performance.now() - startedMs;
 }
 
-async function callSnapshot({ port }: BenchServer, init: RequestInit): Promise<Blob> {
-  const response = await fetch(`http://127.0.0.1:${port}/v1/snapshot`, init);
-  if (!response.ok) throw new Error(`${init.method} /v1/snapshot: ${response.status} ${await response.text()}`);
-  return response.blob();
+async function save(server: BenchAgent): Promise<Blob> {
+  return (await server.api('GET', '/v1/snapshot')).blob();
 }

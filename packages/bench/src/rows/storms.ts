@@ -7,7 +7,7 @@ import type { StormPlan } from '../load/storm-thread.ts';
 import type { Goal, Row } from '../row.ts';
 import { BenchCluster } from '../targets/cluster.ts';
 import type { Scope } from '../targets/scope.ts';
-import { shareMeasurement } from './shared-measurement.ts';
+import { shareMeasurement } from './define.ts';
 
 const STORM_MS = 15_000;
 const CALM_MS = 30_000;

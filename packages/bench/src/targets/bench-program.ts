@@ -1,10 +1,9 @@
-import { Program, type ProgramPlan } from '@lictor/test-kit';
-import { processorTimeMs } from './processor-time.ts';
+import { processTreeCpuMs, Program, type ProgramPlan } from '@lictor/test-kit';
 import type { Scope } from './scope.ts';
 
 const LOG_TAIL = 2000;
 
-export interface BenchProgramPlan extends ProgramPlan {
+export interface BenchProgramPlan extends Omit<ProgramPlan, 'folder'> {
   /** The signal that ends it. Default: SIGKILL. */
   readonly signal?: 'SIGTERM';
 }
@@ -14,7 +13,7 @@ export class BenchProgram extends Program {
   readonly #scope: Scope;
 
   constructor(scope: Scope, plan: BenchProgramPlan) {
-    super(plan);
+    super({ ...plan, folder: scope.createFolder() });
     this.#scope = scope;
     scope.defer(() => this.kill(plan.signal));
   }
@@ -36,6 +35,6 @@ export class BenchProgram extends Program {
 
   /** The processor time that the program has used since it started. */
   processorMs(): number {
-    return processorTimeMs(this.pid);
+    return processTreeCpuMs(this.pid);
   }
 }

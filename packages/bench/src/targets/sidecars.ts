@@ -2,9 +2,9 @@ import { freePorts } from '@lictor/base/testing';
 import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { envoyArguments, type EnvoySidecar, until } from '@lictor/test-kit';
 import { type Protocol, TCP } from '../load/protocols.ts';
-import type { Metered } from '../load/sample.ts';
+import type { Load, Metered } from '../load/sample.ts';
+import { DevAgent } from './agent.ts';
 import { BenchProgram } from './bench-program.ts';
-import { DevAgent } from './dev-agent.ts';
 import type { Scope } from './scope.ts';
 import { LICTOR, type Target } from './target.ts';
 
@@ -38,7 +38,7 @@ export async function startSidecars(target: Target, scope: Scope, protocols: rea
     : createBuiltIn(scope, agent, destinations));
   const startedMs = performance.now();
   for (const program of programs) program.start();
-  for (const destination of destinations) await untilCarried(destination, programs);
+  for (const destination of destinations) await untilReachable(destination, programs);
   return {
     destinations,
     port: destinations[0]?.upstreamPort ?? 0,
@@ -71,7 +71,6 @@ export function createProxy(scope: Scope, agent: DevAgent, flags: readonly strin
     name: 'proxy',
     command: agent.target.command,
     args: ['connect', 'proxy', ...flags, '-log-level', 'error'],
-    folder: scope.createFolder(),
     environment: { ...agent.target.environment, CONSUL_HTTP_ADDR: `127.0.0.1:${agent.port}` },
     // Node writes its compile cache only at a regular exit. Otherwise the next start would be measured with whatever other runs have left.
     signal: 'SIGTERM',
@@ -79,13 +78,18 @@ export function createProxy(scope: Scope, agent: DevAgent, flags: readonly strin
 }
 
 /** Waits until a request reaches the destination's application through the proxies. */
-export async function untilCarried({ name, protocol, upstreamPort }: Destination, proxies: readonly BenchProgram[]): Promise<void> {
+export async function untilReachable({ name, protocol, upstreamPort }: Destination, proxies: readonly BenchProgram[]): Promise<void> {
   const load = protocol.load(upstreamPort, { callers: 1, program: { processorMs: () => 0 } });
-  const isCarried = (): Promise<boolean> => {
+  await untilAnswered(load, name, proxies);
+}
+
+/** Waits until a load gets its answers from the application `name`. @throws Error when a proxy has ended */
+export async function untilAnswered(load: Load, name: string, proxies: readonly BenchProgram[]): Promise<void> {
+  const isAnswered = (): Promise<boolean> => {
     for (const proxy of proxies) proxy.mustRun();
     return load(0).then(Boolean, () => false);
   };
-  await until(isCarried, `a request reaches ${name}`);
+  await until(isAnswered, `a request reaches ${name}`);
 }
 
 async function createBuiltIn(scope: Scope, agent: DevAgent, destinations: readonly Destination[]): Promise<BenchProgram[]> {
@@ -113,6 +117,6 @@ async function createEnvoys(
     upstreams.push({ ...shared, direction: 'upstream', port: upstreamPort, targetPort: publicPort, leaf: callerLeaf });
   }
   return [...inbound.map((listener) => envoyArguments(listener)), envoyArguments(...upstreams)].map(
-    (args) => new BenchProgram(scope, { name: 'envoy', command, args, folder: scope.createFolder() }),
+    (args) => new BenchProgram(scope, { name: 'envoy', command, args }),
   );
 }

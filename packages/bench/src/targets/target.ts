@@ -1,9 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
-import { findEnvoy } from '@lictor/test-kit';
-
-const ROOT = resolve(import.meta.dirname, '../../../..');
+import { delimiter, join } from 'node:path';
+import { findEnvoy, LICTOR_COMMAND } from '@lictor/test-kit';
 
 /** A program that is measured. */
 export interface Target {
@@ -17,7 +15,7 @@ export interface Target {
 export const LICTOR: Target = {
   name: 'lictor',
   label: 'Lictor',
-  command: process.env['LICTOR_BENCH_LICTOR'] || join(ROOT, 'packages/cli/bin/lictor'),
+  command: process.env['LICTOR_BENCH_LICTOR'] || LICTOR_COMMAND,
 };
 
 /** This build without worker threads. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withScope } from '../targets/scope.ts';
 import type { Target } from '../targets/target.ts';
-import { shareMeasurement } from './shared-measurement.ts';
+import { shareMeasurement } from './define.ts';
 
 it('a shared measurement runs once for all rows in each round of each target', async () => {
   const measured: string[] = [];
