@@ -17,8 +17,7 @@ import {
 } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { sampleOf } from '@lictor/test-kit';
-import { createTestCertificates } from './go-api-certificates.ts';
+import { LICTOR_COMMAND, sampleOf } from '@lictor/test-kit';
 
 const MODULE = 'github.com/hashicorp/consul/api';
 const VERSION = 'v1.34.5';
@@ -72,7 +71,7 @@ function runTests(binary: string, names: readonly string[]): Map<string, Outcome
     makeWritable(join(folder, 'api'));
     createTestCertificates(join(folder, 'test'));
     mkdirSync(join(folder, 'bin'));
-    symlinkSync(join(ROOT, 'packages', 'cli', 'bin', 'lictor'), join(folder, 'bin', 'consul'));
+    symlinkSync(LICTOR_COMMAND, join(folder, 'bin', 'consul'));
     writeFileSync(join(CACHE, 'last-run.log'), '');
     const outcomes = new Map<string, Outcome>();
     let remaining = names;
@@ -155,10 +154,39 @@ function report(all: Map<string, Outcome>): boolean {
 }
 
 function readLines(file: string): string[] {
-  const path = join(LISTS, file);
-  return existsSync(path)
-    ? readFileSync(path, 'utf8')
-        .split('\n')
-        .filter((line) => line !== '')
-    : [];
+  return readFileSync(join(LISTS, file), 'utf8').split('\n').filter(Boolean);
+}
+
+/**
+ * Two of the client's tests read certificates from Consul's repository that are not part of the module.
+ * This function creates certificates under the same names for each run, so that none can expire.
+ */
+function createTestCertificates(folder: string): void {
+  for (const name of ['client_certs', 'hostname', 'ca_path']) mkdirSync(join(folder, name), { recursive: true });
+  const root = join(folder, 'client_certs', 'rootca');
+  createAuthority(root);
+  issue(join(folder, 'client_certs', 'server'), 'consul.test', root);
+  issue(join(folder, 'client_certs', 'client'), 'client.consul.test', root);
+  const authority = join(folder, 'hostname', 'CertAuth');
+  createAuthority(authority);
+  issue(join(folder, 'hostname', 'Alice'), 'Alice', authority);
+  // The test reads every file in this folder as a certificate, so the keys are written to another one.
+  for (const name of ['first', 'second']) createAuthority(join(folder, 'ca_path', name), join(folder, `${name}.key`));
+}
+
+function createAuthority(base: string, keyFile = `${base}.key`): void {
+  const extensions = ['-addext', 'basicConstraints=critical,CA:TRUE', '-addext', 'keyUsage=critical,keyCertSign,cRLSign'];
+  request(keyFile, ['-out', `${base}.crt`, '-subj', '/CN=Lictor conformance CA', ...extensions]);
+}
+
+function issue(base: string, host: string, authority: string): void {
+  const usage = ['-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
+  const signer = ['-CA', `${authority}.crt`, '-CAkey', `${authority}.key`];
+  request(`${base}.key`, ['-out', `${base}.crt`, '-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`, ...usage, ...signer]);
+}
+
+function request(keyFile: string, args: readonly string[]): void {
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-noenc', '-keyout', keyFile];
+  const result = spawnSync('openssl', ['req', '-x509', '-days', '2', ...key, ...args], { encoding: 'utf8' });
+  if (result.status !== 0) throw new Error(`openssl: ${result.stderr || String(result.error)}`);
 }

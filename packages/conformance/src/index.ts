@@ -1,4 +1,4 @@
-export { findConsul } from './differential/agents.ts';
+export { findConsul } from './agents.ts';
 export { checkHistory } from './linearizability/check-history.ts';
 export { explainFailure } from './linearizability/explain.ts';
 export { checkFencing, type LockHold } from './linearizability/fencing.ts';

@@ -1,12 +1,12 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { type Finished, LICTOR_COMMAND, run } from '@lictor/test-kit';
 import { compareOutput, keysOnly, snapshotLabels } from './replay/compare-output.ts';
-import { type Deviation, judge, readDeviations, type RowResult } from './replay/deviations.ts';
-import { describeVerdict } from './replay/describe.ts';
-import { type Finished, run } from '@lictor/test-kit';
+import { printReport, type RowResult } from './replay/deviations.ts';
+import { readRecorded } from './replay/recorded.ts';
 
 export const RECORDED_CLI = new URL('../testdata/observed/1.21/cli.jsonl', import.meta.url);
 export const CLI_DEVIATIONS = new URL('../deviations/cli.json', import.meta.url);
@@ -29,8 +29,6 @@ export interface CliReplayOptions {
   readonly leadingArgs?: readonly string[];
   /** Address of a newly started `agent -dev -node=obs`. The last command makes it leave. */
   readonly httpAddress: string;
-  readonly commands: readonly RecordedCommand[];
-  readonly timeoutMs?: number;
 }
 
 const TIMEOUT_MS = 30_000;
@@ -45,22 +43,16 @@ const VIEWS: ReadonlyMap<string, (text: string) => string> = new Map([
 const MACHINE_DEPENDENT: ReadonlySet<string> = new Set(['validate svc.json', 'validate svc.hcl']);
 
 /** Runs the recorded commands in order and returns how their exit codes and outputs differ from Consul's. */
-export async function replayCli({
-  program,
-  leadingArgs = [],
-  httpAddress,
-  commands,
-  timeoutMs = TIMEOUT_MS,
-}: CliReplayOptions): Promise<RowResult[]> {
+export async function replayCli({ program, leadingArgs = [], httpAddress }: CliReplayOptions): Promise<RowResult[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'lictor-replay-'));
   cpSync(fileURLToPath(INPUT_FILES), cwd, { recursive: true });
   // `troubleshoot` would otherwise ask port 19000, at which a proxy of this machine may listen.
   const env = { CONSUL_HTTP_ADDR: httpAddress, ENVOY_ADMIN_ENDPOINT: httpAddress, SHELL: '/bin/sh' };
   try {
     const results: RowResult[] = [];
-    for (const [row, recorded] of commands.entries()) {
+    for (const [row, recorded] of readRecorded<RecordedCommand>(RECORDED_CLI).entries()) {
       const args = recorded.args.split(' ').filter((argument) => argument !== '');
-      const actual = await run(program, [...leadingArgs, ...args], { cwd, env, timeoutMs });
+      const actual = await run(program, [...leadingArgs, ...args], { cwd, env, timeoutMs: TIMEOUT_MS });
       if (MACHINE_DEPENDENT.has(recorded.args)) continue;
       results.push({ row, group: args[0] ?? '', request: recorded.args, differences: compareCommand(recorded, actual) });
     }
@@ -68,11 +60,6 @@ export async function replayCli({
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
-}
-
-export function readRecordedCommands(path: URL | string = RECORDED_CLI): RecordedCommand[] {
-  const lines = readFileSync(path, 'utf8').split('\n');
-  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as RecordedCommand);
 }
 
 function compareCommand(recorded: RecordedCommand, actual: Finished): string[] {
@@ -89,14 +76,12 @@ function compareCommand(recorded: RecordedCommand, actual: Finished): string[] {
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
-      program: { type: 'string', default: fileURLToPath(new URL('../../cli/bin/lictor', import.meta.url)) },
+      program: { type: 'string', default: LICTOR_COMMAND },
       address: { type: 'string', default: '127.0.0.1:8500' },
     },
   });
-  const results = await replayCli({ program: resolve(values.program), httpAddress: values.address, commands: readRecordedCommands() });
-  const verdict = judge(results, readDeviations(CLI_DEVIATIONS) satisfies Deviation[]);
-  process.stdout.write(describeVerdict(verdict));
-  process.exitCode = verdict.unexpected.length + verdict.fixed.length > 0 ? 1 : 0;
+  const results = await replayCli({ program: resolve(values.program), httpAddress: values.address });
+  printReport(results, CLI_DEVIATIONS);
 }
 
 if (import.meta.main) await main();

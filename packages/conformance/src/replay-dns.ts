@@ -1,9 +1,8 @@
 import { Resolver } from 'node:dns/promises';
-import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { compareJson } from './replay/compare-json.ts';
-import { judge, readDeviations, type RowResult } from './replay/deviations.ts';
-import { describeVerdict } from './replay/describe.ts';
+import { printReport, type RowResult } from './replay/deviations.ts';
+import { readRecorded } from './replay/recorded.ts';
 
 /** One line of testdata/observed/1.21/dns.jsonl: `name TYPE`, and the answer or the code of the resolver's error. */
 export interface RecordedQuery {
@@ -14,13 +13,6 @@ export interface RecordedQuery {
 
 export const RECORDED_DNS = new URL('../testdata/observed/1.21/dns.jsonl', import.meta.url);
 export const DNS_DEVIATIONS = new URL('../deviations/dns.json', import.meta.url);
-
-export function readRecordedQueries(path: URL | string): RecordedQuery[] {
-  return readFileSync(path, 'utf8')
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as RecordedQuery);
-}
 
 /** Sends the recorded DNS queries to an agent on which the HTTP recording was replayed before. @param server `ip:port` */
 export async function replayDns(server: string, rows: readonly RecordedQuery[]): Promise<RowResult[]> {
@@ -82,9 +74,7 @@ function compareNames(expected: unknown, actual: unknown): string[] {
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { server: { type: 'string', default: '127.0.0.1:8600' } } });
-  const verdict = judge(await replayDns(values.server, readRecordedQueries(RECORDED_DNS)), readDeviations(DNS_DEVIATIONS));
-  process.stdout.write(describeVerdict(verdict));
-  process.exitCode = verdict.unexpected.length + verdict.fixed.length > 0 ? 1 : 0;
+  printReport(await replayDns(values.server, readRecorded(RECORDED_DNS)), DNS_DEVIATIONS);
 }
 
 if (import.meta.main) await main();

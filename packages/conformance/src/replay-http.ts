@@ -1,8 +1,7 @@
 import { parseArgs } from 'node:util';
 import { compareRow } from './replay/compare-row.ts';
-import { describeVerdict } from './replay/describe.ts';
-import { judge, readDeviations, type RowResult } from './replay/deviations.ts';
-import { exchange } from './replay/exchange.ts';
+import { printReport, type RowResult } from './replay/deviations.ts';
+import { encodeTarget, exchange } from './replay/exchange.ts';
 import { readRecorded, type RecordedRow, requestBody } from './replay/recorded.ts';
 import { Variables } from './replay/variables.ts';
 
@@ -12,37 +11,12 @@ export const HTTP_DEVIATIONS = new URL('../deviations/http.json', import.meta.ur
 export const RECORDED_HTTP_ACL = new URL('../testdata/observed/1.21/http-acl.jsonl', import.meta.url);
 export const HTTP_ACL_DEVIATIONS = new URL('../deviations/http-acl.json', import.meta.url);
 
-/** The groups of endpoints that Lictor has. */
-export const HTTP_GROUPS = [
-  'general',
-  'status',
-  'agent-services',
-  'agent-checks',
-  'agent-other',
-  'catalog',
-  'health',
-  'kv',
-  'session',
-  'txn',
-  'event',
-  'coordinate',
-  'config',
-  'intentions',
-  'ca',
-  'operator',
-  'peering',
-  'query',
-  'snapshot',
-  'acl',
-  'ui-internal',
-] as const;
-
 export interface ReplayOptions {
   /** Base URL of a newly started `agent -dev -node=obs`. */
   readonly baseUrl: string;
   readonly rows: readonly RecordedRow[];
-  /** The groups to compare. Requests of other groups are sent too, because later rows depend on them. */
-  readonly groups: readonly string[];
+  /** The groups to compare; all by default. Requests of other groups are sent too, because later rows depend on them. */
+  readonly groups?: readonly string[] | undefined;
 }
 
 /** Sends the recorded requests in order and returns how the responses differ from Consul's. */
@@ -57,15 +31,10 @@ export async function replayHttp(options: ReplayOptions): Promise<RowResult[]> {
     const answer = await exchange(options.baseUrl, method, path, headers, sent === undefined ? undefined : variables.substitute(sent));
     variables.learn(recorded, answer);
     if (recorded.status === 200 && recorded.request.path === '/v1/agent/reload') await forgetServices(options.baseUrl);
-    if (!options.groups.includes(recorded.group)) continue;
+    if (options.groups?.includes(recorded.group) === false) continue;
     results.push({ row, group: recorded.group, request: `${method} ${recorded.request.path}`, differences: compareRow(recorded, answer) });
   }
   return results;
-}
-
-/** Encodes a path as a client library does. The recording contains it unencoded. */
-function encodeTarget(path: string): string {
-  return path.replace(/[^\x21-\x7e]/g, (character) => encodeURIComponent(character));
 }
 
 /**
@@ -77,9 +46,9 @@ async function forgetServices(baseUrl: string): Promise<void> {
     ['/v1/agent/services', '/v1/agent/service/deregister/'],
     ['/v1/agent/checks', '/v1/agent/check/deregister/'],
   ] as const) {
-    const { body } = await exchange(baseUrl, 'GET', listPath, {}, undefined);
+    const { body } = await exchange(baseUrl, 'GET', listPath);
     for (const id of Object.keys(JSON.parse(body.toString()) as object)) {
-      await exchange(baseUrl, 'PUT', deregisterPath + encodeURIComponent(id), {}, undefined);
+      await exchange(baseUrl, 'PUT', deregisterPath + encodeURIComponent(id));
     }
   }
 }
@@ -91,11 +60,8 @@ async function main(): Promise<void> {
       group: { type: 'string', multiple: true },
     },
   });
-  const groups = values.group ?? HTTP_GROUPS;
-  const results = await replayHttp({ baseUrl: values.base, rows: readRecorded(RECORDED_HTTP), groups });
-  const verdict = judge(results, readDeviations(HTTP_DEVIATIONS));
-  process.stdout.write(describeVerdict(verdict));
-  process.exitCode = verdict.unexpected.length + verdict.fixed.length > 0 ? 1 : 0;
+  const results = await replayHttp({ baseUrl: values.base, rows: readRecorded(RECORDED_HTTP), groups: values.group });
+  printReport(results, HTTP_DEVIATIONS);
 }
 
 if (import.meta.main) await main();

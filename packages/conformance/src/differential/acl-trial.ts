@@ -1,5 +1,6 @@
+import { MANAGEMENT_TOKEN } from '@lictor/test-kit';
+import type { RunningAgent } from '../agents.ts';
 import { exchange } from '../replay/exchange.ts';
-import { MANAGEMENT_TOKEN, type RunningAgent } from './agents.ts';
 import { ACL_KEYS, ACL_NAMES, ACL_QUESTIONS } from './generate/acl.ts';
 
 const DESTINATIONS = [...ACL_NAMES, '*'];

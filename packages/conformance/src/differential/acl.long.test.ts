@@ -1,8 +1,8 @@
 import { seededRandom } from '@lictor/base';
 import { volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { findConsul, startPair } from '../agents.ts';
 import { populate, tryPolicies } from './acl-trial.ts';
-import { findConsul, startPair } from './agents.ts';
 import { generatePolicy } from './generate/acl.ts';
 import { Chooser } from './generate/chooser.ts';
 

@@ -1,4 +1,4 @@
-import type { HttpAnswer } from '../replay/exchange.ts';
+import { type HttpAnswer, maybeJson } from '../replay/exchange.ts';
 import { Variables } from '../replay/variables.ts';
 import type { Step } from './step.ts';
 
@@ -33,12 +33,7 @@ export class Bindings {
 }
 
 function find(body: Buffer, path: string): string | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(body.toString()) as unknown;
-  } catch {
-    return undefined;
-  }
+  let value = maybeJson(body);
   for (const part of path.split('.')) {
     if (typeof value !== 'object' || value === null) return undefined;
     value = (value as Readonly<Record<string, unknown>>)[part];

@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import type { HttpAnswer } from '../replay/exchange.ts';
+import { type HttpAnswer, maybeJson } from '../replay/exchange.ts';
 import type { Bindings } from './bindings.ts';
 import { normalise, normaliseText } from './normalise.ts';
 import type { Difference, Step } from './step.ts';
@@ -47,10 +47,10 @@ function compareHeaders(ours: HttpAnswer, theirs: HttpAnswer): Difference[] {
 }
 
 function compareBodies(step: Step, ours: AgentAnswer, theirs: AgentAnswer): Difference[] {
-  const [a, b] = [parse(ours.answer.body), parse(theirs.answer.body)];
+  const [a, b] = [maybeJson(ours.answer.body), maybeJson(theirs.answer.body)];
   if (a !== undefined && b !== undefined) {
     const isUnordered = step.unordered === true;
-    return compareValues(normalise(a.value, ours.bindings, isUnordered), normalise(b.value, theirs.bindings, isUnordered), '$');
+    return compareValues(normalise(a, ours.bindings, isUnordered), normalise(b, theirs.bindings, isUnordered), '$');
   }
   const [textA, textB] = [ours, theirs].map(({ answer, bindings }) => normaliseText(answer.body.toString(), bindings));
   return textA === textB ? [] : [{ path: 'text', ours: shorten(textA ?? ''), theirs: shorten(textB ?? '') }];
@@ -58,10 +58,7 @@ function compareBodies(step: Step, ours: AgentAnswer, theirs: AgentAnswer): Diff
 
 function compareValues(ours: unknown, theirs: unknown, path: string): Difference[] {
   if (Array.isArray(ours) && Array.isArray(theirs)) {
-    const members = ours
-      .slice(0, theirs.length)
-      .flatMap((member, position) => compareValues(member, theirs[position], `${path}[${position}]`));
-    if (ours.length === theirs.length) return members;
+    if (ours.length === theirs.length) return ours.flatMap((member, at) => compareValues(member, theirs[at], `${path}[${at}]`));
     return [{ path: `${path}.length`, ours: `${ours.length} ${show(ours)}`, theirs: `${theirs.length} ${show(theirs)}` }];
   }
   if (isObject(ours) && isObject(theirs)) {
@@ -73,14 +70,6 @@ function compareValues(ours: unknown, theirs: unknown, path: string): Difference
     });
   }
   return Object.is(ours, theirs) ? [] : [{ path, ours: show(ours), theirs: show(theirs) }];
-}
-
-function parse(body: Buffer): { readonly value: unknown } | undefined {
-  try {
-    return { value: JSON.parse(body.toString()) as unknown };
-  } catch {
-    return undefined;
-  }
 }
 
 function show(value: unknown): string {

@@ -1,9 +1,9 @@
 import { IS_DEEP, sampleOf } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type AgentPair, findConsul, startPair } from './agents.ts';
+import { type AgentPair, findConsul, startPair } from '../agents.ts';
 import { generateSteps } from './generate/generate-steps.ts';
 import { recordedSteps } from './recorded-steps.ts';
-import { judgeDifferential, readDifferentialDeviations } from './rules.ts';
+import { applyRules, readDifferentialDeviations } from './rules.ts';
 import { runDifferential, type StepResult } from './run.ts';
 
 /** Each listed deviation occurs with one of these. */
@@ -20,7 +20,7 @@ describe.skipIf(consul === undefined)('Lictor and Consul 1.8.7', () => {
   it('give the same answers to the recorded requests, except for the listed deviations', async () => {
     const results = await onFreshPair((pair) => runDifferential(pair, recordedSteps(notAsked)));
     all.push(...results);
-    expect(judgeDifferential(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
+    expect(applyRules(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
   });
 
   it.each(seeds())(
@@ -29,13 +29,13 @@ describe.skipIf(consul === undefined)('Lictor and Consul 1.8.7', () => {
       process.stderr.write(`differential: seed ${seed}\n`);
       const results = await onFreshPair((pair) => runDifferential(pair, generateSteps(seed, STEPS_A_ROUND)));
       all.push(...results);
-      expect(judgeDifferential(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
+      expect(applyRules(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
     },
     120_000,
   );
 
   it.skipIf(isSearch || !IS_DEEP)('have no listed deviation that does not occur', () => {
-    expect(judgeDifferential(all, rules).unused).toEqual([]);
+    expect(applyRules(all, rules).unused).toEqual([]);
   });
 
   let pairs: AgentPair[];

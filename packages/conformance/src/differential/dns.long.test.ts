@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exchange } from '../replay/exchange.ts';
-import { type AgentPair, findConsul, startPair } from './agents.ts';
+import { type AgentPair, findConsul, startPair } from '../agents.ts';
 import { askDns } from './ask-dns.ts';
 import { DNS_CATALOG, DNS_QUESTIONS } from './dns-questions.ts';
 

@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
-import { findConsul, startPair } from './agents.ts';
+import { findConsul, startPair } from '../agents.ts';
 import { generateSteps } from './generate/generate-steps.ts';
 import { recordedSteps } from './recorded-steps.ts';
-import { judgeDifferential, readDifferentialDeviations } from './rules.ts';
+import { applyRules, readDifferentialDeviations } from './rules.ts';
 import { runDifferential } from './run.ts';
 
 /** `node main.ts [-r] [--seed N] [--steps N]` runs once and prints all differences. */
@@ -15,7 +15,7 @@ if (consul !== undefined) {
   const steps = values.recorded === true ? recordedSteps(notAsked) : generateSteps(Number(values.seed), Number(values.steps));
   const pair = await startPair(consul);
   try {
-    process.stdout.write(judgeDifferential(await runDifferential(pair, steps), rules).text);
+    process.stdout.write(applyRules(await runDifferential(pair, steps), rules).text);
   } finally {
     await pair.stop();
   }

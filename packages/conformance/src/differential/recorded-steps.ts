@@ -1,7 +1,7 @@
+import { RECORDED_HTTP } from '../replay-http.ts';
 import { compareRow } from '../replay/compare-row.ts';
 import type { HttpAnswer } from '../replay/exchange.ts';
 import { readRecorded } from '../replay/recorded.ts';
-import { RECORDED_HTTP } from '../replay-http.ts';
 import type { Difference, Step } from './step.ts';
 
 /** A recorded request that is left out. */
@@ -23,26 +23,14 @@ export function recordedSteps(exclusions: readonly Exclusion[]): Step[] {
   return readRecorded(RECORDED_HTTP).flatMap((row) => {
     const { method, path, headers, body } = row.request;
     if (patterns.some((pattern) => pattern.test(`${method} ${path} ${JSON.stringify({ headers, body })}`))) return [];
-    return [
-      {
-        group: row.group,
-        method,
-        path,
-        ...(headers === undefined ? {} : { headers }),
-        body,
-        unordered: UNORDERED.test(path),
-        recorded: row,
-        settled: SETTLED.has(row.group),
-      },
-    ];
+    return { ...row.request, group: row.group, unordered: UNORDERED.test(path), recorded: row, settled: SETTLED.has(row.group) };
   });
 }
 
 /** Whether Lictor differs from Consul 1.8.7 but answers as the recording of 1.21 does. The newer version takes precedence. */
-export function isSettledByRecording(step: Step, difference: Difference, ours: HttpAnswer, theirs: HttpAnswer): boolean {
-  if (step.recorded === undefined) return false;
-  const atPath = (answer: HttpAnswer): boolean =>
-    compareRow(step.recorded as NonNullable<typeof step.recorded>, answer).some((text) => isAbout(text, difference.path));
+export function isSettledByRecording({ recorded }: Step, difference: Difference, ours: HttpAnswer, theirs: HttpAnswer): boolean {
+  if (recorded === undefined) return false;
+  const atPath = (answer: HttpAnswer): boolean => compareRow(recorded, answer).some((text) => isAbout(text, difference.path));
   return atPath(theirs) && !atPath(ours);
 }
 

@@ -19,7 +19,7 @@ export interface DifferentialDeviations {
   readonly rules: readonly Rule[];
 }
 
-export interface Judgement {
+export interface DifferentialReport {
   /** A summary, followed by the differences if there are any. */
   readonly text: string;
   /** Rules that never applied. */
@@ -33,7 +33,7 @@ export function readDifferentialDeviations(): DifferentialDeviations {
   return JSON.parse(readFileSync(DIFFERENTIAL_DEVIATIONS, 'utf8')) as DifferentialDeviations;
 }
 
-export function judgeDifferential(results: readonly StepResult[], rules: readonly Rule[]): Judgement {
+export function applyRules(results: readonly StepResult[], rules: readonly Rule[]): DifferentialReport {
   const compiled = rules.map((rule) => ({ rule, request: new RegExp(rule.request ?? ''), difference: new RegExp(rule.difference) }));
   const used = new Set<Rule>();
   const lines: string[] = [];

@@ -24,10 +24,10 @@ describe('a simulated history that is linearizable', () => {
 
   it('passes with 6,000 operations of 10 clients on 10 keys', () => {
     const operations = simulateHistory(seededRandom(1), { clients: 10, keys: 10, operations: 6000, unknownShare: 0.02 });
-    const verdict = checkHistory(operations);
-    expect(verdict.failures).toEqual([]);
-    expect(verdict.keys).toBe(10);
-    expect(verdict.checked).toBeGreaterThan(5500);
+    const result = checkHistory(operations);
+    expect(result.failures).toEqual([]);
+    expect(result.keys).toBe(10);
+    expect(result.checked).toBeGreaterThan(5500);
   });
 
   it('fails when one read is stale', () => {
@@ -36,8 +36,8 @@ describe('a simulated history that is linearizable', () => {
     const [early, late] = [reads[10], reads.at(-1)];
     if (early?.outcome.status !== 'ok' || late?.outcome.status !== 'ok') throw new Error('there are reads');
     const changed = { ...late, outcome: { ...late.outcome, answer: early.outcome.answer } };
-    const verdict = checkHistory(operations.map((operation) => (operation === late ? changed : operation)));
-    expect(verdict.failures.map((failure) => failure.operation)).toEqual([changed]);
+    const result = checkHistory(operations.map((operation) => (operation === late ? changed : operation)));
+    expect(result.failures.map((failure) => failure.operation)).toEqual([changed]);
   });
 });
 
@@ -54,9 +54,9 @@ describe('the checker', () => {
       fc.property(seeds, fc.integer({ min: 1, max: 4 }), fc.nat(5), answers, (seed, clients, position, answer) => {
         const operations = simulateHistory(seededRandom(seed), { clients, keys: 1, operations: 6, unknownShare: 0.2 });
         const changed = operations.map((operation, at) => (at === position ? withAnswer(operation, answer) : operation));
-        const verdict = checkKey(changed).linearizable;
-        verdicts[`${verdict}`]++;
-        expect(verdict).toBe(naiveCheckKey(changed));
+        const result = checkKey(changed).linearizable;
+        verdicts[`${result}`]++;
+        expect(result).toBe(naiveCheckKey(changed));
       }),
       { numRuns: 1500 },
     );

@@ -1,7 +1,7 @@
 import { checkKey, type Failure } from './check-key.ts';
 import type { Operation } from './operation.ts';
 
-export interface HistoryVerdict {
+export interface HistoryResult {
   /** The number of checked operations. Failed ones and reads without an answer are not checked. */
   readonly checked: number;
   readonly keys: number;
@@ -10,16 +10,16 @@ export interface HistoryVerdict {
 }
 
 /** Checks each key separately, because linearizability is local (Herlihy and Wing 1990, theorem 1). Every key is absent at first. */
-export function checkHistory(operations: readonly Operation[]): HistoryVerdict {
+export function checkHistory(operations: readonly Operation[]): HistoryResult {
   const byKey = Map.groupBy(operations, (operation) => operation.key);
   const failures: Failure[] = [];
   for (const ofKey of byKey.values()) {
-    const verdict = checkKey(ofKey);
-    if (!verdict.linearizable) failures.push(verdict.failure);
+    const result = checkKey(ofKey);
+    if (!result.linearizable) failures.push(result.failure);
   }
-  return { checked: operations.filter(tells).length, keys: byKey.size, failures };
+  return { checked: operations.filter(isChecked).length, keys: byKey.size, failures };
 }
 
-function tells({ call, outcome }: Operation): boolean {
+function isChecked({ call, outcome }: Operation): boolean {
   return outcome.status === 'ok' || (outcome.status === 'unknown' && call.kind !== 'get');
 }

@@ -170,11 +170,11 @@ describe('a history that is not linearizable', () => {
       [5, 6, 'd', get, shows('x')],
       [7, 8, 'e', get, shows('nonsense')],
     );
-    const verdict = checkKey(operations);
-    if (verdict.linearizable) throw new Error('it must not be');
-    expect(verdict.failure.operation).toBe(operations[3]);
-    expect(verdict.failure.prefix).toEqual(operations.slice(0, 4));
-    expect(verdict.failure.states.map(({ value }) => value)).toEqual(['y']);
+    const result = checkKey(operations);
+    if (result.linearizable) throw new Error('it must not be');
+    expect(result.failure.operation).toBe(operations[3]);
+    expect(result.failure.prefix).toEqual(operations.slice(0, 4));
+    expect(result.failure.states.map(({ value }) => value)).toEqual(['y']);
   });
 });
 

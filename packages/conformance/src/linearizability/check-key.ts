@@ -2,7 +2,7 @@ import { type Configuration, ConfigurationSet } from './configuration.ts';
 import type { Operation } from './operation.ts';
 import { ABSENT, type RegisterState, step } from './register.ts';
 
-export type KeyVerdict = { readonly linearizable: true } | { readonly linearizable: false; readonly failure: Failure };
+export type KeyResult = { readonly linearizable: true } | { readonly linearizable: false; readonly failure: Failure };
 
 /** The shortest prefix of a history without a linearization. It ends with the return of `operation`. */
 export interface Failure {
@@ -24,7 +24,7 @@ const CONFIGURATIONS_MAX = 200_000;
  *
  * @throws RangeError when there are too many configurations
  */
-export function checkKey(operations: readonly Operation[]): KeyVerdict {
+export function checkKey(operations: readonly Operation[]): KeyResult {
   const pending = new Pending();
   let configurations: readonly Configuration[] = [{ state: ABSENT, known: 0n, unknown: 0n }];
   for (const event of eventsOf(operations)) {

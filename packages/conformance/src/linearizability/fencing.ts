@@ -23,7 +23,8 @@ function checkKeyFencing(holds: readonly LockHold[]): string[] {
   const owners = new Map<number, LockHold>();
   for (const hold of holds) {
     const owner = owners.get(hold.lockIndex);
-    if (owner !== undefined && owner.session !== hold.session) problems.push(`${tell(owner)} and ${tell(hold)} have the same LockIndex`);
+    if (owner !== undefined && owner.session !== hold.session)
+      problems.push(`${describeHold(owner)} and ${describeHold(hold)} have the same LockIndex`);
     owners.set(hold.lockIndex, hold);
   }
   const byAsked = holds.toSorted((a, b) => a.askedMs - b.askedMs);
@@ -37,11 +38,11 @@ function checkKeyFencing(holds: readonly LockHold[]): string[] {
     }
     if (greatest === undefined) continue;
     const again = greatest.session === hold.session && greatest.lockIndex === hold.lockIndex;
-    if (hold.lockIndex <= greatest.lockIndex && !again) problems.push(`${tell(hold)} came after ${tell(greatest)}`);
+    if (hold.lockIndex <= greatest.lockIndex && !again) problems.push(`${describeHold(hold)} came after ${describeHold(greatest)}`);
   }
   return problems;
 }
 
-function tell({ key, client, lockIndex, acquiredMs }: LockHold): string {
+function describeHold({ key, client, lockIndex, acquiredMs }: LockHold): string {
   return `${client}'s lock of ${key} at ${acquiredMs.toFixed(3)} ms with LockIndex ${lockIndex}`;
 }

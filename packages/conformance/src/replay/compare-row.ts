@@ -1,5 +1,5 @@
 import { compareJson, maskVolatile } from './compare-json.ts';
-import type { HttpAnswer } from './exchange.ts';
+import { type HttpAnswer, maybeJson } from './exchange.ts';
 import type { RecordedRow } from './recorded.ts';
 
 /** Headers whose values are compared. */
@@ -20,8 +20,6 @@ const FORMS: Readonly<Record<string, RegExp>> = {
   'x-consul-contenthash': /^[0-9a-f]+$/,
   'x-cache': /^(HIT|MISS)$/,
 };
-/** Headers that exist only when the response came from a cache, which depends on timing. */
-const TIMED = ['age'];
 const HTML = '<html>';
 const SHORTENED = '...PEM...';
 
@@ -58,18 +56,14 @@ function compareHeaders(expected: Readonly<Record<string, string>>, actual: Read
   }
   for (const name of Object.keys(actual)) {
     const isOurs = name.startsWith('x-consul-') && !EXACT.includes(name) && !ALSO_EXACT.includes(name) && FORMS[name] === undefined;
-    if (isOurs && expected[name] === undefined && !TIMED.includes(name)) differences.push(`header ${name}: not in Consul's answer`);
+    if (isOurs && expected[name] === undefined) differences.push(`header ${name}: not in Consul's answer`);
   }
   return differences;
 }
 
 function compareJsonBody(row: RecordedRow, text: string): string[] {
-  let actual: unknown;
-  try {
-    actual = JSON.parse(text) as unknown;
-  } catch {
-    return [`body: expected JSON, got ${text.slice(0, 200)}`];
-  }
+  const actual = maybeJson(text);
+  if (actual === undefined) return [`body: expected JSON, got ${text.slice(0, 200)}`];
   const isIndented = text.includes('\n');
   const order = isShuffled(row) ? inOneOrder : (value: unknown): unknown => value;
   return [...compareJson(order(row.body), order(actual)), ...(row.pretty && !isIndented ? ['body: expected it indented'] : [])];

@@ -16,7 +16,7 @@ export interface RowResult {
   readonly differences: readonly string[];
 }
 
-export interface Verdict {
+export interface ReplayReport {
   /** Rows with differences that are not listed. */
   readonly unexpected: readonly RowResult[];
   /** Listed rows without a difference, which must be removed from the list. */
@@ -29,7 +29,7 @@ export function readDeviations(path: URL | string): Deviation[] {
   return JSON.parse(readFileSync(path, 'utf8')) as Deviation[];
 }
 
-export function judge(results: readonly RowResult[], deviations: readonly Deviation[]): Verdict {
+export function matchDeviations(results: readonly RowResult[], deviations: readonly Deviation[]): ReplayReport {
   const listed = new Map(deviations.map((deviation) => [deviation.row, deviation]));
   const unexpected = results.filter((result) => result.differences.length > 0 && !listed.has(result.row));
   const fixed = results.flatMap((result) => {
@@ -38,4 +38,21 @@ export function judge(results: readonly RowResult[], deviations: readonly Deviat
   });
   const same = results.filter((result) => result.differences.length === 0).length;
   return { unexpected, fixed, same, listed: results.length - same - unexpected.length };
+}
+
+/** Formats a report as text. */
+export function formatReport(report: ReplayReport): string {
+  const lines = [`${report.same} rows as Consul answers, ${report.listed} listed deviations`];
+  for (const { row, group, request, differences } of report.unexpected) {
+    lines.push(`row ${row} (${group}) ${request}`, ...differences.map((difference) => `    ${difference}`));
+  }
+  for (const { row, request } of report.fixed) lines.push(`row ${row} ${request}: listed as a deviation, but it no longer differs`);
+  return `${lines.join('\n')}\n`;
+}
+
+/** Prints the report of a replay, and makes the process fail unless exactly the listed rows differ. */
+export function printReport(results: readonly RowResult[], deviations: URL): void {
+  const report = matchDeviations(results, readDeviations(deviations));
+  process.stdout.write(formatReport(report));
+  process.exitCode = report.unexpected.length + report.fixed.length > 0 ? 1 : 0;
 }

@@ -20,11 +20,11 @@ export interface RecordedRow {
   readonly bytes?: number;
 }
 
-export function readRecorded(path: URL | string): RecordedRow[] {
+export function readRecorded<Row = RecordedRow>(path: URL): Row[] {
   return readFileSync(path, 'utf8')
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as RecordedRow);
+    .map((line) => JSON.parse(line) as Row);
 }
 
 const PLACEHOLDER_BYTES = /^<(\d+) bytes>$/;

@@ -1,4 +1,5 @@
-import type { HttpAnswer } from './exchange.ts';
+import { isObject } from '@lictor/base';
+import { type HttpAnswer, maybeJson } from './exchange.ts';
 import type { RecordedRow } from './recorded.ts';
 
 /** Values from earlier responses, which requests refer to by names such as `{{sid}}`. */
@@ -12,7 +13,8 @@ export class Variables {
   /** Saves the values of a response that later rows need. */
   learn(row: RecordedRow, answer: HttpAnswer): void {
     const { method, path } = row.request;
-    const body = parse(answer.body);
+    const json = maybeJson(answer.body);
+    const body = isObject(json) ? json : {};
     if (path === '/v1/agent/service/web-sidecar-proxy') this.#first('hash', answer.headers['x-consul-contenthash']);
     if (path === '/v1/agent/connect/ca/roots') this.#first('td', body['TrustDomain']);
     if (method === 'PUT' && path === '/v1/session/create') this.#firstOf(['sid', 'sid2'], body['ID']);
@@ -35,14 +37,5 @@ export class Variables {
   #firstOf(names: readonly string[], value: unknown): void {
     const free = names.find((name) => !this.#values.has(name));
     if (free !== undefined && typeof value === 'string') this.#values.set(free, value);
-  }
-}
-
-function parse(body: Buffer): Record<string, unknown> {
-  try {
-    const value = JSON.parse(body.toString()) as unknown;
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    return {};
   }
 }

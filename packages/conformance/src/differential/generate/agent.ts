@@ -1,17 +1,11 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
+import { AGENT_SERVICES, CHECK_STATUSES, type Chooser } from './chooser.ts';
 import { AGENT_SELECTORS, filter } from './filters.ts';
-import { AGENT_SERVICES, CHECK_STATUSES } from './pools.ts';
 
 /** Creates a request about the agent's services and checks: definitions, TTL updates, maintenance or health. */
 export function agentStep(choose: Chooser): Step {
   const name = choose.pick([...AGENT_SERVICES, 'none'] as const);
-  const put = (path: string, body?: unknown): Step => ({
-    group: 'agent',
-    method: 'PUT',
-    path: `/v1/agent/${path}`,
-    ...(body === undefined ? {} : { body }),
-  });
+  const put = (path: string, body?: unknown): Step => ({ group: 'agent', method: 'PUT', path: `/v1/agent/${path}`, body });
   const read = (path: string): Step => ({ group: 'agent', method: 'GET', path: `/v1/agent/${path}` });
   return choose.pick<() => Step>([
     () => put('service/register', definition(choose)),

@@ -1,7 +1,6 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
+import { CHECK_STATUSES, type Chooser, NODES, SERVICES } from './chooser.ts';
 import { CATALOG_SELECTORS, CHECK_SELECTORS, filter, HEALTH_SELECTORS, NODE_SELECTORS } from './filters.ts';
-import { CHECK_STATUSES, NODES, SERVICES } from './pools.ts';
 
 /** Creates a registration for another node than the agent's, because anti-entropy would remove it there. */
 export function catalogWriteStep(choose: Chooser): Step {

@@ -1,6 +1,5 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
-import { SERVICES } from './pools.ts';
+import { type Chooser, SERVICES } from './chooser.ts';
 
 const KINDS = [
   'service-defaults',
@@ -16,12 +15,7 @@ export function configStep(choose: Chooser): Step {
   const kind = choose.pick(KINDS);
   // A gateway must not have the name of a service.
   const name = kind === 'proxy-defaults' ? 'global' : kind === 'terminating-gateway' ? 'tgw' : choose.pick(SERVICES);
-  const at = (method: string, path: string, body?: unknown): Step => ({
-    group: 'config',
-    method,
-    path: `/v1/config${path}`,
-    ...(body === undefined ? {} : { body }),
-  });
+  const at = (method: string, path: string, body?: unknown): Step => ({ group: 'config', method, path: `/v1/config${path}`, body });
   return choose.pick<() => Step>([
     () => at('PUT', '', entry(choose, kind, name)),
     () => at('PUT', '', entry(choose, kind, name)),

@@ -80,9 +80,9 @@ function expression(choose: Chooser, selectors: Selectors, depth: number): strin
 }
 
 function comparison(choose: Chooser, selectors: Selectors): string {
-  const selector = choose.pick(Object.keys(selectors) as [string, ...string[]]);
+  const selector = choose.pick(Object.keys(selectors));
   const values = selectors[selector] ?? [];
-  const value = choose.chance(70) && values.length > 0 ? choose.pick(values as [string, ...string[]]) : choose.pick(['x', '1', '']);
+  const value = choose.chance(70) && values.length > 0 ? choose.pick(values) : choose.pick(['x', '1', '']);
   return choose.pick([
     `${selector} == "${value}"`,
     `${selector} == "${value}"`,
@@ -99,7 +99,7 @@ function comparison(choose: Chooser, selectors: Selectors): string {
 }
 
 function wrong(choose: Chooser, selectors: Selectors): string {
-  const selector = choose.pick(Object.keys(selectors) as [string, ...string[]]);
+  const selector = choose.pick(Object.keys(selectors));
   return choose.pick([
     `Bogus == 1`,
     `${selector} = 1`,

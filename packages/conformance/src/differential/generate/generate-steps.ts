@@ -11,28 +11,18 @@ import { sessionStep } from './session.ts';
 import { txnStep } from './txn.ts';
 
 /** Groups with their weights. Groups with more state get more requests. */
-const GROUPS = [
-  kvStep,
-  kvStep,
-  kvStep,
-  sessionStep,
-  sessionStep,
-  txnStep,
-  txnStep,
-  catalogWriteStep,
-  catalogWriteStep,
-  catalogReadStep,
-  catalogReadStep,
-  catalogReadStep,
-  agentStep,
-  agentStep,
-  agentStep,
-  intentionStep,
-  intentionStep,
-  configStep,
-  configStep,
-  otherStep,
+const WEIGHTS = [
+  [kvStep, 3],
+  [sessionStep, 2],
+  [txnStep, 2],
+  [catalogWriteStep, 2],
+  [catalogReadStep, 3],
+  [agentStep, 3],
+  [intentionStep, 2],
+  [configStep, 2],
+  [otherStep, 1],
 ] as const;
+const GROUPS = WEIGHTS.flatMap(([group, weight]) => Array.from({ length: weight }, () => group));
 
 /** Creates `count` requests that depend on each other. The same seed gives the same requests. */
 export function generateSteps(seed: number, count: number): Step[] {

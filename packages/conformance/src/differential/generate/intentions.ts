@@ -1,7 +1,6 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
+import { type Chooser, SERVICES } from './chooser.ts';
 import { filter, INTENTION_SELECTORS } from './filters.ts';
-import { SERVICES } from './pools.ts';
 
 const DESTINATIONS = { i1: 'web', i2: 'db', i3: '*' } as const;
 
@@ -14,7 +13,7 @@ export function intentionStep(choose: Chooser): Step {
     group: 'intentions',
     method,
     path: `/v1/connect/intentions${path}`,
-    ...(body === undefined ? {} : { body }),
+    body,
   });
   const right = {
     SourceName: source,

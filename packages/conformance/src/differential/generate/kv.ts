@@ -1,6 +1,5 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
-import { KEYS, SESSIONS } from './pools.ts';
+import { type Chooser, KEYS, SESSIONS } from './chooser.ts';
 
 /** Creates a request to /v1/kv: a write, lock, read, list, deletion or invalid request. */
 export function kvStep(choose: Chooser): Step {
@@ -9,7 +8,7 @@ export function kvStep(choose: Chooser): Step {
     group: 'kv',
     method,
     path: `/v1/kv/${key}${query === '' ? '' : `?${query}`}`,
-    ...(body === undefined ? {} : { body }),
+    body,
   });
   const value = choose.pick(['', '1', 'two', '{"x":1}', '\u0000\u0001', 'ü', 'x'.repeat(300)]);
   const session = choose.pick(SESSIONS);

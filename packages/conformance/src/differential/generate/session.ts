@@ -1,16 +1,10 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
-import { NODES, SESSIONS } from './pools.ts';
+import { type Chooser, NODES, SESSIONS } from './chooser.ts';
 
 /** Creates a request to /v1/session. TTLs are long and lock delays short enough not to affect the run. */
 export function sessionStep(choose: Chooser): Step {
   const name = choose.pick(SESSIONS);
-  const at = (method: string, path: string, body?: unknown): Step => ({
-    group: 'session',
-    method,
-    path: `/v1/session/${path}`,
-    ...(body === undefined ? {} : { body }),
-  });
+  const at = (method: string, path: string, body?: unknown): Step => ({ group: 'session', method, path: `/v1/session/${path}`, body });
   return choose.pick<() => Step>([
     () => ({ ...at('PUT', 'create', definition(choose)), save: { [name]: 'ID' } }),
     () => ({ ...at('PUT', 'create', definition(choose)), save: { [name]: 'ID' } }),

@@ -1,6 +1,5 @@
 import type { Step } from '../step.ts';
-import type { Chooser } from './chooser.ts';
-import { CHECK_STATUSES, NODES, SERVICES, SESSIONS } from './pools.ts';
+import { CHECK_STATUSES, type Chooser, NODES, SERVICES, SESSIONS } from './chooser.ts';
 
 /** Creates a transaction of up to six valid and invalid operations. */
 export function txnStep(choose: Chooser): Step {
@@ -24,14 +23,7 @@ export function txnStep(choose: Chooser): Step {
 }
 
 function operation(choose: Chooser): unknown {
-  return choose.pick<() => unknown>([
-    () => kv(choose),
-    () => kv(choose),
-    () => kv(choose),
-    () => node(choose),
-    () => service(choose),
-    () => check(choose),
-  ])();
+  return choose.pick([kv, kv, kv, node, service, check])(choose);
 }
 
 function kv(choose: Chooser): unknown {
