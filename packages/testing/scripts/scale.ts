@@ -2,6 +2,7 @@
 // Each server is a process. All clients and sidecars share this process, which limits them on a machine with few cores.
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
+import { print, tableHead, tableRow } from '@lictor/test-kit';
 import { runScale, type Step } from '../src/scale/run-scale.ts';
 
 const { values } = parseArgs({
@@ -13,20 +14,15 @@ const { values } = parseArgs({
   },
 });
 
-function print(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
 function line({ name, tookMs, spread, load, ownCpu }: Step): string {
   const arrival = spread === undefined ? '' : [spread.p50Ms, spread.p99Ms, spread.maxMs].map((ms) => ms.toFixed(0)).join(' / ');
   const percent = (part: number): string => `${(part * 100).toFixed(0)} %`;
   const rss = load.rssMib.map((mib) => mib.toFixed(0)).join(', ');
-  return `| ${[name, `${(tookMs / 1000).toFixed(2)} s`, arrival, rss, load.cpu.map(percent).join(', '), percent(ownCpu)].join(' | ')} |`;
+  return tableRow([name, `${(tookMs / 1000).toFixed(2)} s`, arrival, rss, load.cpu.map(percent).join(', '), percent(ownCpu)]);
 }
 
 print(`load before: ${loadavg()[0]?.toFixed(1) ?? ''}`);
-print('| step | took | arrival p50 / p99 / max, ms | servers, MiB | servers, CPU | clients and sidecars, CPU |');
-print('|---|---|---|---|---|---|');
+print(tableHead(['step', 'took', 'arrival p50 / p99 / max, ms', 'servers, MiB', 'servers, CPU', 'clients and sidecars, CPU']));
 await runScale({
   servers: Number(values.servers),
   clients: Number(values.clients),

@@ -1,8 +1,9 @@
 // Finds leaks under load: `npm run soak -- [--minutes 180] [--steady]`. The exit status is 1 when something leaks or when the mesh lost calls.
-import { parseArgs } from 'node:util';
 import { loadavg } from 'node:os';
+import { parseArgs } from 'node:util';
+import { print, tableHead, tableRow } from '@lictor/test-kit';
+import { hasGrown, type LeakReport, METRICS, type Trend } from '../src/soak/leaks.ts';
 import { runSoak } from '../src/soak/run-soak.ts';
-import { GROWING, hasGrown, type Trend, type Verdict } from '../src/soak/verdict.ts';
 
 const MINUTE_MS = 60_000;
 /** The highest acceptable share of lost calls through sidecars. They depend neither on a leader nor on the client that restarts. */
@@ -12,24 +13,20 @@ const { values } = parseArgs({ options: { minutes: { type: 'string', default: '1
 const minutes = Number(values.minutes);
 const startedMs = performance.now();
 
-function print(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
 function cell(trend: Trend | undefined): string {
   if (trend === undefined) return '-';
   const text = `${trend.first.toFixed(0)} to ${trend.last.toFixed(0)} (${trend.perHour >= 0 ? '+' : ''}${trend.perHour.toFixed(0)}/h)`;
   return trend.isGrowing ? `**${text}**` : text;
 }
 
-function line(verdict: Verdict): string {
-  const { life, minutes: lived, trends, loopP99Ms, isTooShort } = verdict;
-  const judged = isTooShort ? 'too short' : hasGrown(verdict) ? '**grows**' : 'steady';
-  return `| ${[life, lived.toFixed(0), ...GROWING.map((what) => cell(trends[what])), loopP99Ms.toFixed(1), judged].join(' | ')} |`;
+function line(report: LeakReport): string {
+  const { run, minutes: lived, trends, loopP99Ms, isTooShort } = report;
+  const judged = isTooShort ? 'too short' : hasGrown(report) ? '**grows**' : 'steady';
+  return tableRow([run, lived.toFixed(0), ...METRICS.map((what) => cell(trends[what])), loopP99Ms.toFixed(1), judged]);
 }
 
 print(`${minutes} minutes; load ${loadavg()[0]?.toFixed(1) ?? ''}`);
-const { verdicts, loads } = await runSoak({
+const { reports, loads } = await runSoak({
   minutes,
   sampleEveryMs: 10_000,
   restartClientEveryMs: MINUTE_MS,
@@ -40,21 +37,19 @@ const { verdicts, loads } = await runSoak({
   onEvent: (text) => print(`${((performance.now() - startedMs) / MINUTE_MS).toFixed(1)} min: ${text}`),
 });
 
-print('\n| load | done | failed | the last failure |\n|---|---|---|---|');
-for (const { name, done, failed, lastFailure } of loads) print(`| ${name} | ${done} | ${failed} | ${lastFailure} |`);
+print(`\n${tableHead(['load', 'done', 'failed', 'the last failure'])}`);
+for (const { name, done, failed, lastFailure } of loads) print(tableRow([name, done, failed, lastFailure]));
+print(`\n${tableHead(['process', 'minutes', 'RSS, MiB', 'heap after a collection, MiB', 'handles', 'timers', 'loop delay p99, ms', ''])}`);
+const isShown = ({ isTooShort, minutes: lived }: LeakReport): boolean => !isTooShort || lived > 2;
+for (const report of reports.filter(isShown)) print(line(report));
 print(
-  '\n| process | minutes | RSS, MiB | heap after a collection, MiB | handles | timers | loop delay p99, ms | |\n|---|---|---|---|---|---|---|---|',
-);
-const isShown = ({ isTooShort, minutes: lived }: Verdict): boolean => !isTooShort || lived > 2;
-for (const verdict of verdicts.filter(isShown)) print(line(verdict));
-print(
-  `(and ${verdicts.filter((verdict) => !isShown(verdict)).length} lives of less than two minutes); load ${loadavg()[0]?.toFixed(1) ?? ''}`,
+  `(and ${reports.filter((report) => !isShown(report)).length} lives of less than two minutes); load ${loadavg()[0]?.toFixed(1) ?? ''}`,
 );
 
 const lost = loads.filter(({ name, done, failed }) => name === 'calls through sidecars' && failed > MAX_LOST_PART * done);
-const grown = verdicts.filter(hasGrown);
-const isJudged = verdicts.some(({ isTooShort }) => !isTooShort);
-for (const { life } of grown) print(`${life} grows`);
+const grown = reports.filter(hasGrown);
+const isJudged = reports.some(({ isTooShort }) => !isTooShort);
+for (const { run } of grown) print(`${run} grows`);
 for (const { failed } of lost) print(`${failed} calls through sidecars were lost`);
 if (!isJudged) print('too short to judge anything');
 process.exit(grown.length > 0 || lost.length > 0 || !isJudged ? 1 : 0);

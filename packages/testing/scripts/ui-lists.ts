@@ -1,6 +1,7 @@
 // Measures the lists of /v1/internal/ui with 10,000 nodes, each with a service of its own and two checks. A write before each request
 // outdates the cached answer. Server, client agent and caller share the process, so the stalls are those of all three.
 // Usage: npx node --conditions=lictor-source packages/testing/scripts/ui-lists.ts
+import { median } from '@lictor/test-kit';
 import { startCluster } from '../src/cluster/index.ts';
 
 const NODES = 10_000;
@@ -46,11 +47,7 @@ for (const agent of [leader, cluster.agent]) {
       rounds.push(await measure(`${agent.httpAddress}/v1/internal/ui/${list}`));
     }
     const medians = (['bytes', 'wallMs', 'busyMs', 'stallMs'] as const).map(
-      (name) =>
-        `${name}=${rounds
-          .map((round) => round[name])
-          .sort((a, b) => a - b)
-          [ROUNDS >> 1]?.toFixed(0)}`,
+      (name) => `${name}=${median(rounds.map((round) => round[name])).toFixed(0)}`,
     );
     process.stdout.write(`${list} at ${agent.name}: ${medians.join(' ')}\n`);
   }

@@ -1,2 +1,1 @@
-export { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer } from './credentials/agent-tls.ts';
-export { createGossipKey } from './credentials/gossip-key.ts';
+export { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer, createGossipKey } from './credentials.ts';

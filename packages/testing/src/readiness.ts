@@ -12,3 +12,34 @@ export async function isInCatalog(client: LictorClient): Promise<boolean> {
     return error instanceof ApiError && error.status === 403;
   }
 }
+
+export async function knowsLeader(client: LictorClient): Promise<boolean> {
+  return (await client.status.leader().catch(() => '')) !== '';
+}
+
+/** Returns the server that all of these name as their leader. */
+export async function agreedLeader<Server extends { readonly name: string; readonly client: LictorClient }>(
+  servers: readonly Server[],
+  options: { readonly signal?: AbortSignal } = {},
+): Promise<Server | undefined> {
+  const answers = servers.map(({ client }) =>
+    client.operator.raftConfiguration({ consistency: 'stale', ...options }).catch(() => undefined),
+  );
+  const named = (await Promise.all(answers)).map((answer) => answer?.Servers.find(({ Leader }) => Leader)?.Node);
+  return servers.find(({ name }) => named.every((each) => each === name));
+}
+
+/** Polls a condition until it has a value. @throws Error with the text `failure` when `performance.now()` has passed the deadline */
+export async function poll<T>(
+  condition: () => Promise<T | undefined | false>,
+  everyMs: number,
+  deadlineMs: number,
+  failure: string,
+): Promise<T> {
+  for (;;) {
+    const found = await condition();
+    if (found !== undefined && found !== false) return found;
+    if (performance.now() > deadlineMs) throw new Error(failure);
+    await new Promise((resolve) => setTimeout(resolve, everyMs));
+  }
+}

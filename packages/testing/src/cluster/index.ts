@@ -1,6 +1,7 @@
 import '@lictor/protocol/internal/check-node';
 
-export { type DiskFault, Faults } from './faults/index.ts';
+export type { DiskFault } from './faults/disk.ts';
+export { Faults } from './faults/faults.ts';
 export { ManualClock } from './manual-clock.ts';
 export { type ClusterOptions, LocalCluster, startCluster } from './start-cluster.ts';
 export { type ServiceDefinition, TestAgent, type TestService } from './test-agent.ts';

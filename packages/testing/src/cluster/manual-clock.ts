@@ -55,7 +55,7 @@ export class ManualClock implements Clock {
 
   setTimer(delayMs: number, callback: () => void): Timer {
     const dueMs = this.monotonic() + Math.max(0, delayMs);
-    const pending: Pending = { dueMs, sequence: this.#sequence++, callback, real: this.#arm(dueMs, () => this.#reach(pending)) };
+    const pending: Pending = { dueMs, sequence: this.#sequence++, callback, real: this.#arm(dueMs, () => this.#onRealTimer(pending)) };
     this.#pending.add(pending);
     return { cancel: () => void this.#remove(pending) };
   }
@@ -83,7 +83,7 @@ export class ManualClock implements Clock {
     this.#isAdvancing = false;
     for (const pending of this.#pending) {
       pending.real.cancel();
-      pending.real = this.#arm(pending.dueMs, () => this.#reach(pending));
+      pending.real = this.#arm(pending.dueMs, () => this.#onRealTimer(pending));
     }
   }
 
@@ -123,9 +123,9 @@ export class ManualClock implements Clock {
   }
 
   /** Handles the real timer of a pending one: fires it when it is due, and arms it again when `advance` has held time back. */
-  #reach(pending: Pending): void {
+  #onRealTimer(pending: Pending): void {
     if (this.monotonic() >= pending.dueMs) this.#fire(pending);
-    else pending.real = this.#arm(pending.dueMs, () => this.#reach(pending));
+    else pending.real = this.#arm(pending.dueMs, () => this.#onRealTimer(pending));
   }
 
   #arm(dueMs: number, callback: () => void): Timer {

@@ -3,9 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, SteadyClock } from '@lictor/base/testing';
-import { isInCatalog } from '../readiness.ts';
-import { aclConfig, agentConfig, type AgentPorts } from './agent-config.ts';
-import { Faults, relayCount } from './faults/index.ts';
+import type { LictorClient } from '@lictor/sdk';
+import { agreedLeader, isInCatalog, knowsLeader, poll } from '../readiness.ts';
+import { aclConfig, agentConfig, planAgents } from './agent-config.ts';
+import { Faults, relayCount } from './faults/faults.ts';
 import { ManualClock } from './manual-clock.ts';
 import { CALM_TIMING, QUICK_TIMING, TestAgent, type TestAgentPlan } from './test-agent.ts';
 
@@ -28,10 +29,9 @@ export interface ClusterOptions {
   readonly onLog?: (agent: string, line: string) => void;
 }
 
-const PORTS_EACH = 3;
 /** How long to wait for a cluster, in real time. The limit suits a busy machine; an idle one needs a second. */
 const READY_MS = 120_000;
-const LOOK_EVERY_MS = 10;
+const POLL_MS = 10;
 
 interface Parts {
   readonly servers: readonly TestAgent[];
@@ -82,33 +82,25 @@ export class LocalCluster {
   /** Returns the leader when all running servers agree on it. @throws Error after a timeout */
   async leader(): Promise<TestAgent> {
     const running = this.servers.filter(({ isRunning }) => isRunning);
-    const configurations = async (): Promise<TestAgent | undefined> => {
-      const named = await Promise.all(running.map(leaderSeenBy));
-      const [first] = named;
-      return first !== undefined && named.every((name) => name === first) ? running.find(({ name }) => name === first) : undefined;
-    };
-    return this.#eventually('the servers agree on a leader', configurations);
+    return waitFor('the servers agree on a leader', () => agreedLeader(running));
   }
 
   /** Resolves when all running client agents can reach the leader. @throws Error after a timeout */
   async clientsKnowLeader(): Promise<void> {
     const running = this.clients.filter(({ isRunning }) => isRunning);
-    const look = async (): Promise<true | undefined> => ((await Promise.all(running.map(knowsLeader))).every(Boolean) ? true : undefined);
-    await this.#eventually('the clients know a leader', look);
+    await waitForAll('the clients know a leader', running, knowsLeader);
   }
 
   /** Resolves when all running agents are in the catalog with a passing `serfHealth`, which sessions need. @throws Error after a timeout */
   async nodesAreHealthy(): Promise<void> {
     const running = [...this.servers, ...this.clients].filter(({ isRunning }) => isRunning);
-    const look = async (): Promise<true | undefined> =>
-      (await Promise.all(running.map(({ client }) => isInCatalog(client)))).every(Boolean) ? true : undefined;
-    await this.#eventually('the nodes are in the catalog', look);
+    await waitForAll('the nodes are in the catalog', running, isInCatalog);
   }
 
   /** Stops all agents and sidecars and removes their files. */
   async stop(): Promise<void> {
-    await this.#hasten(Promise.all(this.clients.map((agent) => agent.stop())));
-    await this.#hasten(Promise.all(this.servers.map((agent) => agent.stop())));
+    await this.#advanceDuring(Promise.all(this.clients.map((agent) => agent.stop())));
+    await this.#advanceDuring(Promise.all(this.servers.map((agent) => agent.stop())));
     await this.#parts.faults?.stop();
     await rm(this.#parts.folder, { recursive: true, force: true });
   }
@@ -118,28 +110,14 @@ export class LocalCluster {
   }
 
   /** Advances a manual clock during `work`, so that it does not wait for timeouts. */
-  async #hasten(work: Promise<unknown>): Promise<void> {
+  async #advanceDuring(work: Promise<unknown>): Promise<void> {
     const state = { isDone: false };
     const ended = work.finally(() => (state.isDone = true));
     while (this.#parts.clock !== undefined && !state.isDone) {
       await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, 1))]);
-      await this.#parts.clock.advance(LOOK_EVERY_MS);
+      await this.#parts.clock.advance(POLL_MS);
     }
     await ended;
-  }
-
-  /**
-   * Polls a condition for a limited time. A manual clock is not advanced meanwhile: connections take real time, and a clock that runs ahead
-   * of them ends one election after the other.
-   */
-  async #eventually<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-    const deadlineMs = performance.now() + READY_MS;
-    for (;;) {
-      const found = await look();
-      if (found !== undefined) return found;
-      if (performance.now() > deadlineMs) throw new Error(`not within ${READY_MS} ms: ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
-    }
   }
 }
 
@@ -165,20 +143,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
 async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
   const { servers = 1, clients = 0, hcl = '', onLog } = options;
   const folder = await mkdtemp(join(tmpdir(), 'lictor-testing-'));
-  const numbers = await freePorts((servers + clients) * PORTS_EACH + (options.faults === true ? relayCount(servers, clients) : 0));
-  const places = Array.from({ length: servers + clients }, (_, at) => ({
-    name: at < servers ? `server-${at + 1}` : `client-${at - servers + 1}`,
-    isServer: at < servers,
-    ports: portsAt(numbers, at),
-  }));
-  const joins = places.slice(0, servers).map(({ ports }) => ports.serf);
+  const plans = await planAgents(folder, servers, clients);
+  const members = plans.map((plan) => ({ ...plan, isServer: plan.expect > 0 }));
   const manual = options.clock === 'manual' ? new ManualClock() : undefined;
   const clock = manual ?? new SteadyClock();
-  const faults = options.faults === true ? new Faults(places, clock) : undefined;
-  await faults?.start(numbers.slice(places.length * PORTS_EACH));
+  const faults = options.faults === true ? new Faults(members, clock) : undefined;
+  await faults?.start(await freePorts(relayCount(servers, clients)));
   const managementToken = options.acl === true ? randomUUID() : undefined;
-  const agents = places.map(({ name, isServer, ports }) => {
-    const plan = { name, dataDir: join(folder, name), ports, expect: isServer ? servers : 0, joins: places.length > 1 ? joins : [] };
+  const agents = plans.map((plan) => {
+    const { name } = plan;
     return new TestAgent(name, {
       hcl: [agentConfig(plan), managementToken === undefined ? '' : aclConfig(managementToken), hcl, options.hclOf?.(name) ?? ''],
       token: managementToken,
@@ -205,18 +178,14 @@ function machineOf(name: string, clock: SteadyClock | ManualClock, faults: Fault
   return { ...faulty, clock, wrapStorage: (storage) => wrapStorage(clock.wrapStorage(storage)) };
 }
 
-function portsAt(numbers: readonly number[], at: number): AgentPorts {
-  const [http = 0, server = 0, serf = 0] = numbers.slice(at * PORTS_EACH);
-  return { http, server, serf };
+/**
+ * Polls a condition for a limited time. A manual clock is not advanced meanwhile: connections take real time, and a clock that runs ahead
+ * of them ends one election after the other.
+ */
+function waitFor<T>(what: string, condition: () => Promise<T | undefined | false>): Promise<T> {
+  return poll(condition, POLL_MS, performance.now() + READY_MS, `not within ${READY_MS} ms: ${what}`);
 }
 
-/** Returns the leader's name as an agent knows it. */
-async function leaderSeenBy(agent: TestAgent): Promise<string | undefined> {
-  const answer = await agent.client.operator.raftConfiguration({ consistency: 'stale' }).catch(() => undefined);
-  return answer?.Servers.find(({ Leader }) => Leader)?.Node;
-}
-
-async function knowsLeader(agent: TestAgent): Promise<true | undefined> {
-  const leader = await agent.client.status.leader().catch(() => '');
-  return leader === '' ? undefined : true;
+async function waitForAll(what: string, agents: readonly TestAgent[], isReady: (client: LictorClient) => Promise<boolean>): Promise<void> {
+  await waitFor(what, async () => (await Promise.all(agents.map(({ client }) => isReady(client)))).every(Boolean));
 }

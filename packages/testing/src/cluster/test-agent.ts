@@ -1,7 +1,7 @@
 import { type EmbeddedAgent, type ServerTiming, startEmbeddedAgent, type SystemAdapters } from '@lictor/agent/internal';
 import { type Clock, silentLogger, silentMetrics } from '@lictor/base';
 import { freePort, systemRandom } from '@lictor/base/system';
-import { createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy/internal';
+import { type ControlPlane, createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy/internal';
 import { createClient, type LictorClient } from '@lictor/sdk';
 
 /** Timing for servers on one machine: they find each other at once and elect a leader within a fraction of a second. */
@@ -62,25 +62,17 @@ export interface TestAgentPlan {
 /** One agent of a cluster in this process, a server or a client agent. */
 export class TestAgent {
   readonly name: string;
-  readonly #hcl: readonly string[];
-  readonly #onLog: ((line: string) => void) | undefined;
-  readonly #timing: ServerTiming;
-  readonly #machine: Partial<SystemAdapters> & { readonly clock: Clock };
+  readonly #plan: TestAgentPlan;
   readonly #services = new Set<TestService>();
   /** The IDs of the instances that have been added or are being added. */
   readonly #ids = new Set<string>();
   #agent: EmbeddedAgent | undefined;
-  readonly #token: string | undefined;
   /** The clients of the agent's present run, by token. They are closed with the agent, because agents limit the connections from one address. */
   readonly #clients = new Map<string | undefined, LictorClient>();
 
-  constructor(name: string, { hcl, token, machine, timing, onLog }: TestAgentPlan) {
+  constructor(name: string, plan: TestAgentPlan) {
     this.name = name;
-    this.#hcl = hcl;
-    this.#token = token;
-    this.#onLog = onLog;
-    this.#machine = machine;
-    this.#timing = timing;
+    this.#plan = { ...plan };
   }
 
   get isRunning(): boolean {
@@ -95,14 +87,14 @@ export class TestAgent {
 
   /** A client for the agent's API. */
   get client(): LictorClient {
-    return this.clientWith(this.#token);
+    return this.clientWith(this.#plan.token);
   }
 
   /** A client that sends another token. */
   clientWith(token: string | undefined): LictorClient {
     const client =
       this.#clients.get(token) ??
-      createClient({ address: this.httpAddress, clock: this.#machine.clock, ...(token !== undefined && { token }) });
+      createClient({ address: this.httpAddress, clock: this.#plan.machine.clock, ...(token !== undefined && { token }) });
     this.#clients.set(token, client);
     return client;
   }
@@ -110,12 +102,8 @@ export class TestAgent {
   /** Starts the agent, with its earlier data if it ran before. */
   async start(): Promise<void> {
     if (this.#agent !== undefined) return;
-    this.#agent = await startEmbeddedAgent({
-      hcl: this.#hcl,
-      serverTiming: this.#timing,
-      machine: this.#machine,
-      ...(this.#onLog !== undefined && { onLog: this.#onLog }),
-    });
+    const { hcl, timing, machine, onLog } = this.#plan;
+    this.#agent = await startEmbeddedAgent({ hcl, serverTiming: timing, machine, ...(onLog !== undefined && { onLog }) });
   }
 
   /** Stops the agent without a leave, as a crash does. The other agents must detect that. */
@@ -163,7 +151,7 @@ export class TestAgent {
 
   async #startService(id: string, definition: ServiceOrCaller): Promise<TestService & { readonly id: string }> {
     const { name, port = 0, tags = [], meta = {}, weights, protocol, upstreams = [], token } = definition;
-    const client = this.clientWith(token ?? this.#token);
+    const client = this.clientWith(token ?? this.#plan.token);
     if (protocol !== undefined) await setProtocol(client, name, protocol);
     const ports = new Map<string, number>();
     for (const upstream of upstreams) ports.set(upstream, await freePort());
@@ -187,16 +175,7 @@ export class TestAgent {
         },
       },
     });
-    const proxy = createProxy(
-      { source: { kind: 'agent', proxyId: `${id}-sidecar-proxy` }, drainTimeoutMs: 0 },
-      {
-        controlPlane: createAgentControlPlane(client),
-        clock: this.#machine.clock,
-        random: systemRandom,
-        logger: silentLogger,
-        metrics: silentMetrics,
-      },
-    );
+    const proxy = createSidecar(id, createAgentControlPlane(client), this.#plan.machine.clock);
     proxy.start();
     await proxy.ready;
     const service: TestService & { readonly id: string } = {
@@ -219,6 +198,12 @@ export class TestAgent {
     if (this.isRunning) await this.client.agent.deregisterService(id).catch(() => undefined);
     this.#ids.delete(id);
   }
+}
+
+/** Creates the built-in sidecar of an instance, without logs or metrics. */
+export function createSidecar(id: string, controlPlane: ControlPlane, clock: Clock): Proxy {
+  const deps = { controlPlane, clock, random: systemRandom, logger: silentLogger, metrics: silentMetrics };
+  return createProxy({ source: { kind: 'agent', proxyId: `${id}-sidecar-proxy` }, drainTimeoutMs: 0 }, deps);
 }
 
 async function setProtocol(client: LictorClient, Name: string, Protocol: NonNullable<ServiceDefinition['protocol']>): Promise<void> {

@@ -1,7 +1,6 @@
 import { systemClock, systemRandom } from '@lictor/base/system';
 import type { StartedNetwork } from 'testcontainers';
-import { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer } from '../credentials/agent-tls.ts';
-import { createGossipKey } from '../credentials/gossip-key.ts';
+import { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer, createGossipKey } from '../credentials.ts';
 import { type ClusterOptions, type CompleteClusterOptions, completeOptions } from './cluster-options.ts';
 import { LictorContainer } from './lictor-container.ts';
 import { StartedLictorCluster } from './started-lictor-cluster.ts';

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { StartedNetwork } from 'testcontainers';
-import { isInCatalog } from '../readiness.ts';
+import { isInCatalog, poll } from '../readiness.ts';
 import type { StartedLictorContainer } from './started-lictor-container.ts';
 import { getContainerRuntimeClient } from './testcontainers.ts';
 
@@ -32,18 +31,16 @@ export class StartedLictorCluster implements AsyncDisposable {
    * @throws Error after 30 s
    */
   async leader(except?: StartedLictorContainer): Promise<StartedLictorContainer> {
-    const deadlineMs = performance.now() + LEADER_TIMEOUT_MS;
-    while (performance.now() < deadlineMs) {
+    const findLeader = async (): Promise<StartedLictorContainer | undefined> => {
       const named = await Promise.all(this.servers.map((server) => leaderKnownTo(server)));
       const addresses = await Promise.all(this.servers.map((server) => this.#addressOf(server)));
-      const found = this.servers.find((server, position) => {
+      return this.servers.find((server, position) => {
         const votes = named.filter((name) => name !== undefined && name === addresses[position]).length;
         return server !== except && votes * 2 > this.servers.length;
       });
-      if (found !== undefined) return found;
-      await sleep(POLL_MS);
-    }
-    throw new Error(`no leader that a majority of ${this.servers.length} servers knows, after ${LEADER_TIMEOUT_MS} ms`);
+    };
+    const failure = `no leader that a majority of ${this.servers.length} servers knows, after ${LEADER_TIMEOUT_MS} ms`;
+    return poll(findLeader, POLL_MS, performance.now() + LEADER_TIMEOUT_MS, failure);
   }
 
   /** Resolves when all agents are in the catalog with a passing `serfHealth`, which sessions need. @throws Error after 30 s */
@@ -51,10 +48,8 @@ export class StartedLictorCluster implements AsyncDisposable {
     const deadlineMs = performance.now() + LEADER_TIMEOUT_MS;
     for (const agent of this.agents) {
       await using client = agent.client();
-      while (!(await isInCatalog(client))) {
-        if (performance.now() > deadlineMs) throw new Error(`${agent.getHostname()} is not in the catalog after ${LEADER_TIMEOUT_MS} ms`);
-        await sleep(POLL_MS);
-      }
+      const failure = `${agent.getHostname()} is not in the catalog after ${LEADER_TIMEOUT_MS} ms`;
+      await poll(() => isInCatalog(client), POLL_MS, deadlineMs, failure);
     }
   }
 

@@ -1,3 +1,5 @@
+import { quantile } from '@lictor/test-kit';
+
 /** The distribution of the times that a change took to reach the watchers, in ms since it was requested. */
 export interface Spread {
   readonly count: number;
@@ -37,7 +39,5 @@ export class Arrivals {
 }
 
 export function spreadOf(timesMs: readonly number[]): Spread {
-  const sorted = timesMs.toSorted((one, other) => one - other);
-  const at = (part: number): number => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))] ?? Number.NaN;
-  return { count: sorted.length, p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) };
+  return { count: timesMs.length, p50Ms: quantile(timesMs, 0.5), p99Ms: quantile(timesMs, 0.99), maxMs: quantile(timesMs, 1) };
 }

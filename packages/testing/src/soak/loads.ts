@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@lictor/base';
 import { Secret } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
@@ -86,9 +87,9 @@ export class Loads {
           if (signal.aborted) return;
           count.failed++;
           count.lastFailure = messageOf(thrown);
-          await pause(500);
+          await sleep(500);
         }
-        await pause(pauseMs);
+        await sleep(pauseMs);
       }
     };
     this.#running.push(run());
@@ -113,13 +114,6 @@ async function deploy(client: LictorClient, Name: string): Promise<void> {
   }
 }
 
-/** Starts an echo program. */
-export async function startEcho(): Promise<Server> {
-  const server = createServer((socket) => socket.on('error', () => undefined).pipe(socket)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return server;
-}
-
 function call(port: number, text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1', () => void socket.write(text));
@@ -134,8 +128,4 @@ function call(port: number, text: string): Promise<void> {
       reject(new Error('closed without an answer'));
     });
   });
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program } from '@lictor/test-kit';
-import { judge, type Sample, type Verdict } from './verdict.ts';
+import { findLeaks, type Sample, type LeakReport } from './leaks.ts';
 
 export const PROBE = pathToFileURL(join(import.meta.dirname, `probe${import.meta.filename.endsWith('.ts') ? '.ts' : '.js'}`)).href;
 
@@ -21,25 +21,25 @@ interface ProbeReport {
 export class Recorder {
   readonly #folder: string;
   readonly #startedMs = performance.now();
-  readonly #lives = new Map<string, Sample[]>();
+  readonly #runs = new Map<string, Sample[]>();
 
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  look(programs: readonly Program[]): void {
+  record(programs: readonly Program[]): void {
     for (const program of programs) {
       if (!program.isRunning) continue;
-      const life = `${program.name} (${program.pid})`;
-      const samples = this.#lives.get(life) ?? [];
-      this.#lives.set(life, samples);
+      const run = `${program.name} (${program.pid})`;
+      const samples = this.#runs.get(run) ?? [];
+      this.#runs.set(run, samples);
       const sample = this.#sample(program);
       if (sample !== undefined) samples.push(sample);
     }
   }
 
-  judge(warmUpMs: number): readonly Verdict[] {
-    return [...this.#lives].map(([life, samples]) => judge(life, samples, warmUpMs));
+  findLeaks(warmUpMs: number): readonly LeakReport[] {
+    return [...this.#runs].map(([run, samples]) => findLeaks(run, samples, warmUpMs));
   }
 
   /** Returns undefined when the program has ended meanwhile. */

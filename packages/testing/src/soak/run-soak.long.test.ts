@@ -4,7 +4,7 @@ import { runSoak } from './run-soak.ts';
 describe('a soak', () => {
   it('keeps every load running while a client agent restarts, and samples every run of every process', async () => {
     const events: string[] = [];
-    const { verdicts, loads } = await runSoak({
+    const { reports, loads } = await runSoak({
       minutes: 0.4,
       sampleEveryMs: 500,
       restartClientEveryMs: 6_000,
@@ -26,7 +26,7 @@ describe('a soak', () => {
     );
     expect(loads.find(({ name }) => name === 'calls through sidecars')).toMatchObject({ failed: 0 });
     expect(events[0]).toBe('client-1 was ended by SIGTERM, and is back');
-    const names = new Set(verdicts.map(({ life }) => life.replace(/ \(\d+\)$/, '')));
+    const names = new Set(reports.map(({ run }) => run.replace(/ \(\d+\)$/, '')));
     expect([...names].toSorted()).toEqual([
       'client-1',
       'client-2',
@@ -36,11 +36,11 @@ describe('a soak', () => {
       'sidecar of echo',
       'sidecar of web',
     ]);
-    expect(verdicts.filter(({ life }) => life.startsWith('client-1')).length).toBeGreaterThan(1);
+    expect(reports.filter(({ run }) => run.startsWith('client-1')).length).toBeGreaterThan(1);
     // The probe has reported.
-    const [server] = verdicts.filter(({ life }) => life.startsWith('server'));
+    const [server] = reports.filter(({ run }) => run.startsWith('server'));
     expect(server?.trends.timers?.first).toBeGreaterThan(0);
     expect(server?.trends.heapMib?.first).toBeGreaterThan(5);
-    expect(verdicts.filter(({ life, isTooShort }) => isTooShort && life.startsWith('server'))).toEqual([]);
+    expect(reports.filter(({ run, isTooShort }) => isTooShort && run.startsWith('server'))).toEqual([]);
   });
 });

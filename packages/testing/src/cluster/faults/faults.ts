@@ -4,8 +4,7 @@ import { systemRandom } from '@lictor/base/system';
 import type { AgentPorts } from '../agent-config.ts';
 import type { TestAgent } from '../test-agent.ts';
 import { Disk, type DiskFault } from './disk.ts';
-import { faultyGossip } from './gossip.ts';
-import { type LinkFaults, Links } from './links.ts';
+import { type LinkFaults, Links, NO_FAULTS } from './links.ts';
 import { Relay } from './relay.ts';
 
 /** An agent of the cluster, by its handle. */
@@ -125,9 +124,20 @@ export class Faults {
       const owner = this.#owners.get(parseHostPortOr(address, 0).port);
       return owner === undefined || owner === name ? undefined : this.#links.between(name, owner);
     };
-    const ways = { clock: this.#clock, random: systemRandom, linkTo, routeTo };
+    const wrapGossip: SystemAdapters['wrapGossip'] = (inner) => ({
+      start: (handlers) => inner.start(handlers),
+      send: (to, packet) => {
+        const { isCut, isRefusing, delayMs, lossRate } = linkTo(to)?.faults ?? NO_FAULTS;
+        if (isCut || isRefusing || systemRandom.float() < lossRate) return;
+        if (delayMs === 0) inner.send(to, packet);
+        else this.#clock.setTimer(delayMs, () => inner.send(to, packet));
+      },
+      exchange: (to, request, timeoutMs) => inner.exchange(routeTo(to), request, timeoutMs),
+      resolve: (host) => inner.resolve(host),
+      stop: () => inner.stop(),
+    });
     const disk = this.#disks.get(name);
-    return { routeTo, wrapGossip: (transport) => faultyGossip(transport, ways), ...(disk !== undefined && { wrapStorage: disk.wrap }) };
+    return { routeTo, wrapGossip, ...(disk !== undefined && { wrapStorage: disk.wrap }) };
   }
 
   #change(one: Named, other: Named, faults: Partial<LinkFaults>): void {

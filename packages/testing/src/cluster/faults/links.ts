@@ -9,11 +9,13 @@ export interface LinkFaults {
   lossRate: number;
 }
 
+export const NO_FAULTS: Readonly<LinkFaults> = { isCut: false, isRefusing: false, delayMs: 0, lossRate: 0 };
+
 /** The link from one agent to another, in one direction. */
 export class Link {
   readonly from: string;
   readonly to: string;
-  #faults: LinkFaults = healthy();
+  #faults: LinkFaults = NO_FAULTS;
   readonly #listeners = new Set<() => void>();
 
   constructor(from: string, to: string) {
@@ -31,7 +33,7 @@ export class Link {
   }
 
   heal(): void {
-    this.change(healthy());
+    this.change(NO_FAULTS);
   }
 
   onChange(listener: () => void): () => void {
@@ -70,8 +72,4 @@ export class Links {
   all(): Iterable<Link> {
     return this.#links.values();
   }
-}
-
-function healthy(): LinkFaults {
-  return { isCut: false, isRefusing: false, delayMs: 0, lossRate: 0 };
 }

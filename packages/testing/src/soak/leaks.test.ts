@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hasGrown, judge, type Sample } from './verdict.ts';
+import { hasGrown, findLeaks, type Sample } from './leaks.ts';
 
 const EVERY_MS = 10_000;
 
@@ -9,23 +9,23 @@ function samples(count: number, at: (position: number) => Partial<Sample>): Samp
   return Array.from({ length: count }, (_, position) => ({ atMs: position * EVERY_MS, rssMib: 100, handles: 50, ...at(position) }));
 }
 
-describe('the verdict of a soak', () => {
+describe('the report of a soak', () => {
   it('finds a leak in every measure', () => {
     for (const what of ['rssMib', 'heapMib', 'handles', 'timers'] as const) {
-      const verdict = judge(
+      const report = findLeaks(
         'leaky',
         samples(60, (position) => ({ [what]: 100 + 3 * position })),
         60_000,
       );
-      expect([what, hasGrown(verdict), verdict.trends[what]?.isGrowing]).toEqual([what, true, true]);
-      expect(verdict.trends[what]?.perHour).toBeCloseTo(1080, 6);
+      expect([what, hasGrown(report), report.trends[what]?.isGrowing]).toEqual([what, true, true]);
+      expect(report.trends[what]?.perHour).toBeCloseTo(1080, 6);
     }
   });
 
   it('accepts a plateau after the warm-up', () => {
     expect(
       hasGrown(
-        judge(
+        findLeaks(
           'warm',
           samples(60, (position) => ({ heapMib: Math.min(80, 20 + 10 * position) })),
           60_000,
@@ -35,7 +35,7 @@ describe('the verdict of a soak', () => {
     // The plateau may begin after the warm-up has ended.
     expect(
       hasGrown(
-        judge(
+        findLeaks(
           'late',
           samples(90, (position) => ({ heapMib: Math.min(40, 20 + position / 2) })),
           60_000,
@@ -52,7 +52,7 @@ describe('the verdict of a soak', () => {
           rssMib: 120 + 20 * (noise[position] ?? 0),
           handles: 60 + Math.round(10 * (noise[position] ?? 0)),
         }));
-        expect(hasGrown(judge('steady', steady, 60_000))).toBe(false);
+        expect(hasGrown(findLeaks('steady', steady, 60_000))).toBe(false);
       }),
     );
   });
@@ -61,19 +61,19 @@ describe('the verdict of a soak', () => {
     fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: 60, maxLength: 200 }), (noise) => {
         const leaky = samples(noise.length, (position) => ({ heapMib: 40 + 3 * (noise[position] ?? 0) + position / 3 }));
-        expect(hasGrown(judge('leaky', leaky, 60_000))).toBe(true);
+        expect(hasGrown(findLeaks('leaky', leaky, 60_000))).toBe(true);
       }),
     );
   });
 
-  it('gives no verdict on a process that ran too briefly', () => {
+  it('gives no report on a process that ran too briefly', () => {
     expect(
-      judge(
+      findLeaks(
         'short',
         samples(12, (position) => ({ heapMib: 100 * position })),
         60_000,
       ).isTooShort,
     ).toBe(true);
-    expect(judge('none', [], 60_000)).toMatchObject({ isTooShort: true, minutes: 0 });
+    expect(findLeaks('none', [], 60_000)).toMatchObject({ isTooShort: true, minutes: 0 });
   });
 });

@@ -2,8 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { seededRandom } from '@lictor/base';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { describe, expect, it } from 'vitest';
-import { createAgentTlsIssuer } from './agent-tls.ts';
-import { createGossipKey } from './gossip-key.ts';
+import { createAgentTlsIssuer, createGossipKey } from './credentials.ts';
 
 describe('credentials of a test cluster', () => {
   it('contain a new gossip key of 32 bytes each time', () => {

@@ -1,3 +1,5 @@
+import { median } from '@lictor/test-kit';
+
 /** One sample of a process. */
 export interface Sample {
   /** Time since the soak began. */
@@ -10,8 +12,8 @@ export interface Sample {
   readonly loopP99Ms?: number;
 }
 
-export const GROWING = ['rssMib', 'heapMib', 'handles', 'timers'] as const;
-export type Growing = (typeof GROWING)[number];
+export const METRICS = ['rssMib', 'heapMib', 'handles', 'timers'] as const;
+export type Metric = (typeof METRICS)[number];
 
 export interface Trend {
   readonly first: number;
@@ -21,13 +23,13 @@ export interface Trend {
   readonly isGrowing: boolean;
 }
 
-export interface Verdict {
+export interface LeakReport {
   /** The process and its run: each start of a program counts separately. */
-  readonly life: string;
+  readonly run: string;
   readonly minutes: number;
-  readonly trends: Readonly<Partial<Record<Growing, Trend>>>;
+  readonly trends: Readonly<Partial<Record<Metric, Trend>>>;
   readonly loopP99Ms: number;
-  /** Whether the process ran too briefly for a verdict. */
+  /** Whether the process ran too briefly to show a trend. */
   readonly isTooShort: boolean;
 }
 
@@ -35,7 +37,7 @@ export interface Verdict {
  * Growth beyond this tolerance is a leak. Less may be noise, or a follower that became the leader: it has timers for sessions, and
  * Node does not return all memory to the system. The larger of both values counts.
  */
-const TOLERANCE: Readonly<Record<Growing, { readonly amount: number; readonly part: number }>> = {
+const TOLERANCE: Readonly<Record<Metric, { readonly amount: number; readonly part: number }>> = {
   rssMib: { amount: 48, part: 0.3 },
   heapMib: { amount: 4, part: 0.1 },
   handles: { amount: 20, part: 0.15 },
@@ -49,25 +51,25 @@ const HOUR_MS = 3_600_000;
  * It leaks when both hold: the regression over the remaining samples rises by more than the tolerance, and the last third of them is above
  * the second third by a third of the tolerance. The second condition excludes a process that has reached a plateau.
  */
-export function judge(life: string, samples: readonly Sample[], warmUpMs: number): Verdict {
+export function findLeaks(run: string, samples: readonly Sample[], warmUpMs: number): LeakReport {
   const startMs = samples[0]?.atMs ?? 0;
   const lastMs = samples.at(-1)?.atMs ?? 0;
   const settled = samples.filter(({ atMs }) => atMs - startMs >= warmUpMs);
-  const trends: Partial<Record<Growing, Trend>> = {};
-  for (const what of GROWING) {
+  const trends: Partial<Record<Metric, Trend>> = {};
+  for (const what of METRICS) {
     const points = settled.flatMap(({ atMs, [what]: value }): Point[] => (value === undefined ? [] : [{ atMs, value }]));
     if (points.length >= MIN_SAMPLES) trends[what] = trendOf(points, TOLERANCE[what]);
   }
   return {
-    life,
+    run,
     minutes: (lastMs - startMs) / 60_000,
     trends,
-    loopP99Ms: medianOf(settled.flatMap(({ loopP99Ms }) => loopP99Ms ?? [])),
+    loopP99Ms: median(settled.flatMap(({ loopP99Ms }) => loopP99Ms ?? [])),
     isTooShort: Object.keys(trends).length === 0,
   };
 }
 
-export function hasGrown({ trends }: Verdict): boolean {
+export function hasGrown({ trends }: LeakReport): boolean {
   return Object.values(trends).some(({ isGrowing }) => isGrowing);
 }
 
@@ -79,7 +81,7 @@ interface Point {
 function trendOf(points: readonly Point[], { amount, part }: { readonly amount: number; readonly part: number }): Trend {
   const third = Math.floor(points.length / 3);
   const [first, middle, last] = [points.slice(0, third), points.slice(third, -third), points.slice(-third)].map((each) =>
-    medianOf(each.map(({ value }) => value)),
+    median(each.map(({ value }) => value)),
   ) as [number, number, number];
   const perMs = slopeOf(points);
   const spanMs = (points.at(-1)?.atMs ?? 0) - (points[0]?.atMs ?? 0);
@@ -97,8 +99,4 @@ function slopeOf(points: readonly Point[]): number {
     variance += (atMs - meanAt) ** 2;
   }
   return variance === 0 ? 0 : covariance / variance;
-}
-
-function medianOf(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN;
 }

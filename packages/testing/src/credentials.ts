@@ -10,6 +10,8 @@ import {
   trustDomainOf,
 } from '@lictor/pki/internal';
 
+const GOSSIP_KEY_BYTES = 32;
+
 /** The certificates and key of one agent for `tls.defaults`, in PEM. */
 export interface AgentTls {
   readonly caPem: string;
@@ -52,6 +54,11 @@ export async function createAgentTlsIssuer(
     server: () => issue({ kind: 'server', trustDomain, datacenter }, `server.${datacenter}.${domain}`),
     client: (node) => issue({ kind: 'agent', trustDomain, partition: 'default', datacenter, node }, `client.${datacenter}.${domain}`),
   };
+}
+
+/** Creates a gossip key for the option `encrypt`: 32 bytes for AES-256, in base64. */
+export function createGossipKey(random: Random): string {
+  return Buffer.from(random.bytes(GOSSIP_KEY_BYTES)).toString('base64');
 }
 
 function spkiOf(key: PrivateKey): Buffer {

@@ -1,2 +1,0 @@
-export type { DiskFault } from './disk.ts';
-export { Faults, relayCount } from './faults.ts';
