@@ -50,6 +50,11 @@ export function arrange(graph: PlainGraph): Grid {
   };
 }
 
+/** Returns the ids in each layer of a graph, for a drawing that has no grid. */
+export function layerIds(graph: PlainGraph): string[][] {
+  return layersOf(verticesOf(graph)).map((layer) => layer.map(({ id }) => id));
+}
+
 function verticesOf({ nodes, links }: PlainGraph): Vertex[] {
   const vertices = nodes
     .map(({ id, label }): Vertex => ({ id, width: widthFor(label), callers: [], callees: [], depth: 0, row: 0 }))
@@ -116,10 +121,10 @@ function assignRows(columns: Vertex[][], rows: number): void {
   for (const column of columns) settle(column, spread(column));
   for (let sweep = 0; sweep < SPREADING_SWEEPS + ALIGNING_SWEEPS; sweep++) {
     for (const column of sweep % 2 === 0 ? columns : columns.toReversed()) {
-      const wishes = new Map(column.map((vertex) => [vertex, meanRow(vertex, sweep === 0 ? [] : vertex.callees)]));
-      column.sort((a, b) => wishes.get(a)! - wishes.get(b)!);
+      const desired = new Map(column.map((vertex) => [vertex, meanRow(vertex, sweep === 0 ? [] : vertex.callees)]));
+      column.sort((a, b) => desired.get(a)! - desired.get(b)!);
       const even = spread(column);
-      const aligned = column.map((vertex, at) => ALIGNMENT * wishes.get(vertex)! + (1 - ALIGNMENT) * even[at]!);
+      const aligned = column.map((vertex, at) => ALIGNMENT * desired.get(vertex)! + (1 - ALIGNMENT) * even[at]!);
       settle(column, sweep < SPREADING_SWEEPS ? even : nearestRows(aligned, rows));
     }
   }
@@ -130,11 +135,17 @@ function meanRow({ callers, row }: Vertex, callees: readonly Vertex[]): number {
   return neighbours.length === 0 ? row : neighbours.reduce((sum, each) => sum + each.row, 0) / neighbours.length;
 }
 
-/** Returns the distinct rows, in the same order, that are closest to the wished ones. It pools adjacent violators (isotonic regression). */
-function nearestRows(wished: readonly number[], rows: number): number[] {
+/** Returns the distinct rows, in the same order, that are closest to the desired ones. */
+function nearestRows(desired: readonly number[], rows: number): number[] {
+  const shifts = nearestAscending(desired.map((row, at) => row - at));
+  return shifts.map((shift, at) => at + Math.max(0, Math.min(rows - desired.length, shift)));
+}
+
+/** Returns the whole numbers that are closest to the values and never decrease. It pools adjacent violators (isotonic regression). */
+export function nearestAscending(values: readonly number[]): number[] {
   const pools: { sum: number; size: number }[] = [];
-  for (const [at, row] of wished.entries()) {
-    const pool = { sum: row - at, size: 1 };
+  for (const value of values) {
+    const pool = { sum: value, size: 1 };
     for (let last = pools.at(-1); last !== undefined && last.sum / last.size > pool.sum / pool.size; last = pools.at(-1)) {
       pool.sum += last.sum;
       pool.size += last.size;
@@ -142,6 +153,5 @@ function nearestRows(wished: readonly number[], rows: number): number[] {
     }
     pools.push(pool);
   }
-  const shifts = pools.flatMap(({ sum, size }) => Array.from({ length: size }, () => Math.round(sum / size)));
-  return shifts.map((shift, at) => at + Math.max(0, Math.min(rows - wished.length, shift)));
+  return pools.flatMap(({ sum, size }) => Array.from({ length: size }, () => Math.round(sum / size)));
 }
