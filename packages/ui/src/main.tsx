@@ -5,7 +5,7 @@ import { useErrorBoundary, useLayoutEffect, useRef } from 'preact/hooks';
 import { outage, refresh } from './api/live.ts';
 import { adoptAddress, dropTokenParameter, followLinks, link, route } from './api/location.ts';
 import { finishOidcLogin, takeOidcCallback } from './api/login.ts';
-import { askAgent } from './api/request.ts';
+import { fetchJson } from './api/request.ts';
 import { followOtherTabs, settings, token } from './api/session.ts';
 import { followTheme } from './api/theme.ts';
 import { Confirmation } from './components/confirm.tsx';
@@ -61,8 +61,7 @@ try {
   const callback = takeOidcCallback();
   dropTokenParameter();
   followTheme();
-  const [response] = await Promise.all([askAgent('api/settings'), followOtherTabs()]);
-  settings.value = (await response.json()) as UiSettings;
+  [settings.value] = await Promise.all([fetchJson<UiSettings>('api/settings'), followOtherTabs()]);
   if (callback !== undefined) await finishOidcLogin(callback);
   adoptAddress();
   followLinks();

@@ -2,8 +2,8 @@ import { messageOf } from '@lictor/base';
 import type { UiEvent } from '@lictor/protocol/internal';
 import { type Signal, signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import { readEvents } from './event-stream.ts';
-import { askAgent, inDatacenter } from './request.ts';
+import { readEvents } from './streams.ts';
+import { fetchAgent, inDatacenter } from './request.ts';
 import { token } from './session.ts';
 
 const RETRY_MS = 2000;
@@ -89,7 +89,7 @@ async function follow(abort: AbortSignal): Promise<void> {
   };
   try {
     expectData();
-    const response = await askAgent(`api/events?${query}`, { signal: abort });
+    const response = await fetchAgent(`api/events?${query}`, { signal: abort });
     for await (const event of readEvents(response.body!, expectData)) if (!abort.aborted) deliver(event);
     fail('The agent has closed the connection.');
   } catch (error) {
@@ -109,4 +109,9 @@ function deliver({ Path, Status: status, Filtered: isFiltered, Body }: UiEvent):
         ? { status, value: Body, error: '', isFiltered }
         : { status, value: kept?.value, error: String(Body), isFiltered, isAbsent };
   }
+}
+
+/** The names of the catalog's services without their sidecars, which forms suggest. */
+export function useServiceNames(): string[] {
+  return Object.keys(useLive<object>('/v1/catalog/services').value ?? {}).filter((name) => !name.endsWith('-sidecar-proxy'));
 }

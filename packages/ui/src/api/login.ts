@@ -2,7 +2,7 @@ import { messageOf } from '@lictor/base';
 import type { AclAuthMethod, AclToken } from '@lictor/protocol/internal';
 import { signal } from '@preact/signals';
 import { linkIn, redirect } from './location.ts';
-import { askAgent, inDatacenter } from './request.ts';
+import { fetchAgent, fetchJson, inDatacenter } from './request.ts';
 import { setToken } from './session.ts';
 
 export type OidcMethod = Pick<AclAuthMethod, 'Name' | 'DisplayName'>;
@@ -32,8 +32,8 @@ const CALLBACK_PATH = linkIn('oidc', 'callback');
 /** Why the last sign-in through a provider, or the last sign-out, has failed. */
 export const loginFailure = signal<string | undefined>(undefined);
 
-export async function listOidcMethods(): Promise<readonly OidcMethod[]> {
-  return (await (await askAgent(inDatacenter('/v1/internal/ui/oidc-auth-methods'))).json()) as OidcMethod[];
+export function listOidcMethods(): Promise<readonly OidcMethod[]> {
+  return fetchJson<OidcMethod[]>(inDatacenter('/v1/internal/ui/oidc-auth-methods'));
 }
 
 /** Sends this tab to the provider. */
@@ -79,14 +79,14 @@ export async function signOut(secret: string, known: Pick<AclToken, 'AuthMethod'
   const [self, logout] = [inDatacenter('/v1/acl/token/self'), inDatacenter('/v1/acl/logout')];
   setToken('');
   try {
-    const { AuthMethod } = known ?? ((await (await askAgent(self, {}, secret)).json()) as AclToken);
+    const { AuthMethod } = known ?? (await fetchJson<AclToken>(self, {}, secret));
     // The request goes on when the user closes the tab right away.
-    if (AuthMethod) await askAgent(logout, { method: 'POST', keepalive: true }, secret);
+    if (AuthMethod) await fetchAgent(logout, { method: 'POST', keepalive: true }, secret);
   } catch (error) {
     loginFailure.value = `You are signed out, but your token may still be valid. ${messageOf(error)}`;
   }
 }
 
-async function post<Answer>(target: string, body: object): Promise<Answer> {
-  return (await (await askAgent(target, { method: 'POST', body: JSON.stringify(body) })).json()) as Answer;
+function post<Answer>(target: string, body: object): Promise<Answer> {
+  return fetchJson<Answer>(target, { method: 'POST', body: JSON.stringify(body) });
 }

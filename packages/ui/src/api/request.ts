@@ -13,7 +13,7 @@ export interface Operation {
 }
 
 /** An answer of the agent that is not a success. Its message is the agent's text. */
-export class RefusalError extends Error {
+export class HttpError extends Error {
   readonly status: number;
 
   constructor(status: number, text: string) {
@@ -27,21 +27,25 @@ export function inDatacenter(target: string): string {
   return remote === undefined ? target : withParameter(target, 'dc', remote);
 }
 
-/** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws RefusalError */
-export async function askAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
+/** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws HttpError */
+export async function fetchAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
   const headers = secret === '' ? {} : { 'X-Consul-Token': secret };
   const response = await fetch(url, { ...init, headers, redirect: 'error', cache: 'no-store' });
-  if (!response.ok) throw new RefusalError(response.status, await response.text());
+  if (!response.ok) throw new HttpError(response.status, await response.text());
   return response;
+}
+
+export async function fetchJson<Value>(...request: Parameters<typeof fetchAgent>): Promise<Value> {
+  return (await (await fetchAgent(...request)).json()) as Value;
 }
 
 export function send(method: Method, target: string, body?: object | string): Promise<Response> {
   const content = typeof body === 'object' && !(body instanceof Blob) ? JSON.stringify(body) : body;
-  return askAgent(inDatacenter(target), { method, body: content ?? null });
+  return fetchAgent(inDatacenter(target), { method, body: content ?? null });
 }
 
-export async function call<LiveAnswer>(method: Method, target: string, body?: object | string): Promise<LiveAnswer> {
-  return (await (await send(method, target, body)).json()) as LiveAnswer;
+export async function call<Value>(method: Method, target: string, body?: object | string): Promise<Value> {
+  return (await (await send(method, target, body)).json()) as Value;
 }
 
 /** Writes only if the object still has this index, or does not exist when the index is 0. */

@@ -2,12 +2,11 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { refresh } from '../api/live.ts';
+import { useMissingPermission, type WritePermission } from '../api/permissions.ts';
 import type { Operation } from '../api/request.ts';
-import { type WritePermission, useMissingPermission } from '../api/permissions.ts';
-import type { Remarks } from '../text/remarks.ts';
 import { CopyButton } from './copy.tsx';
 import { Dialog } from './dialog.tsx';
-import { type InputProps, TextField } from './fields.tsx';
+import { type InputProps, type FieldMessages, TextField } from './fields.tsx';
 import { Code } from './values.tsx';
 
 /** A change that waits for the user's confirmation. Every write of the UI is proposed first. */
@@ -23,7 +22,7 @@ export interface Proposal extends Operation {
 }
 
 /** A field of the confirmation. Its `value` is the text that it starts with, and `check` judges each text that the user enters. */
-type ProposalField = Omit<InputProps, 'value' | 'onChange'> & { readonly value?: string; readonly check?: (text: string) => Remarks };
+type ProposalField = Omit<InputProps, 'value' | 'onChange'> & { readonly value?: string; readonly check?: (text: string) => FieldMessages };
 
 const proposed = signal<Proposal | undefined>(undefined);
 

@@ -1,5 +1,14 @@
 import { diffLines } from 'diff';
-import { Code } from './values.tsx';
+import { Code, Notice } from './values.tsx';
+
+interface ConflictProps {
+  /** The version that the draft began with, and the one that the servers have now. */
+  readonly base: string;
+  readonly stored: string;
+  readonly isDeleted?: boolean;
+  readonly advice?: string;
+  readonly onContinue: () => void;
+}
 
 const CONTEXT_LINES = 3;
 /** Comparing takes quadratic time, so texts that differ in more lines are shown whole. */
@@ -23,6 +32,31 @@ export function Diff({ before, after }: { before: string; after: string }) {
         );
       })}
     </Code>
+  );
+}
+
+/** Shows what another writer has changed. Until the user continues from there, the editor must write against its base, which fails. */
+export function Conflict({
+  base,
+  stored,
+  isDeleted,
+  advice = 'The fields that you have edited will replace theirs.',
+  onContinue,
+}: ConflictProps) {
+  return (
+    <Notice tone="warn">
+      <div class="stack">
+        <p>
+          It was {isDeleted ? 'deleted' : 'changed'} while you were editing. {advice}
+        </p>
+        <Diff before={base} after={stored} />
+        <div>
+          <button type="button" onClick={onContinue}>
+            Continue from this version
+          </button>
+        </div>
+      </div>
+    </Notice>
   );
 }
 

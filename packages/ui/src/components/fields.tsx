@@ -1,14 +1,23 @@
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect } from 'preact/hooks';
-import type { Remarks } from '../text/remarks.ts';
 
-interface Props<Value> {
-  readonly label: string;
+/** What a form says below a field. A problem takes the place of the hint, and keeps the form from being submitted. */
+export interface FieldMessages {
+  readonly hint?: string | undefined;
+  readonly problem?: string | undefined;
+}
+
+/** The props of a component that edits a value. */
+export interface Editing<Value> {
   readonly value: Value;
   readonly onChange: (value: Value) => void;
 }
 
-export interface InputProps extends Props<string>, Remarks {
+export interface ControlProps<Value> extends Editing<Value> {
+  readonly label: string;
+}
+
+export interface InputProps extends ControlProps<string>, FieldMessages {
   readonly required?: boolean;
   readonly readOnly?: boolean;
   readonly placeholder?: string;
@@ -32,7 +41,7 @@ export function Form({ onSubmit, children }: { onSubmit: () => void; children: C
   );
 }
 
-interface FieldProps extends Remarks {
+interface FieldProps extends FieldMessages {
   readonly label: string;
   /** Renders the control with the ID of the label, and with the attributes that tie the remarks to it. */
   readonly children: (id: string, described: { 'aria-describedby': string | undefined; 'aria-invalid': boolean }) => ComponentChildren;
@@ -95,7 +104,7 @@ export function Select<Value extends string>({
   value,
   onChange,
   options,
-}: Props<Value> & { options: readonly Value[] | Readonly<Record<Value, string>> }) {
+}: ControlProps<Value> & { options: readonly Value[] | Readonly<Record<Value, string>> }) {
   const named = Object.entries<string>(options).map(([key, name]) => [Array.isArray(options) ? name : key, name]);
   const choose = (select: HTMLSelectElement): void => {
     const chosen = select.value as Value;
@@ -116,7 +125,7 @@ export function Select<Value extends string>({
   );
 }
 
-export function Checkbox({ label, value, onChange }: Props<boolean>) {
+export function Checkbox({ label, value, onChange }: ControlProps<boolean>) {
   return (
     <label class="checkbox">
       <input type="checkbox" checked={value} onChange={(event) => onChange(event.currentTarget.checked)} />

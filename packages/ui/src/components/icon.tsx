@@ -9,3 +9,11 @@ export function Icon({ of, label }: { of: IconNode; label?: string | undefined }
     </svg>
   );
 }
+
+export function IconButton({ icon, label, onClick }: { icon: IconNode; label: string; onClick: () => void }) {
+  return (
+    <button type="button" aria-label={label} title={label} onClick={onClick}>
+      <Icon of={icon} />
+    </button>
+  );
+}

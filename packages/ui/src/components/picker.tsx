@@ -1,37 +1,34 @@
 import { X } from 'lucide';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatCount } from '../text/format.ts';
-import { findOffers, type Offer } from '../text/offers.ts';
-import { useValidity } from './fields.tsx';
+import { findOptions, type PickerOption } from '../text/picker-options.ts';
+import { type ControlProps, useValidity } from './fields.tsx';
 import { Icon } from './icon.tsx';
 
 /** Only this many options are rendered. The search covers all. */
 const MAX_SHOWN = 50;
 
-export interface PickerProps<Item> {
-  readonly label: string;
+export interface PickerProps<Item> extends ControlProps<readonly Item[]> {
   readonly placeholder: string;
-  readonly value: readonly Item[];
-  readonly onChange: (items: readonly Item[]) => void;
   /** Returns the text that shows and identifies an item. */
   readonly nameOf: (item: Item) => string;
-  readonly offers: readonly Offer<Item>[];
+  readonly options: readonly PickerOption<Item>[];
   /** Returns the items that a typed text stands for, where users may name what does not exist yet. */
-  readonly parse?: (text: string) => readonly Offer<Item>[];
+  readonly parse?: (text: string) => readonly PickerOption<Item>[];
   /** Says why a text finds nothing. */
   readonly nothing: string;
   readonly problem?: string | undefined;
 }
 
 /** Chooses several items from a long list, as a combobox of WAI-ARIA: typing searches, the arrow keys move, and Enter adds. */
-export function Picker<Item>({ label, placeholder, value, onChange, nameOf, offers, parse, nothing, problem }: PickerProps<Item>) {
+export function Picker<Item>({ label, placeholder, value, onChange, nameOf, options, parse, nothing, problem }: PickerProps<Item>) {
   const id = useId();
   const input = useRef<HTMLInputElement>(null);
   const [search, setSearch] = useState('');
   /** The position of the option that Enter adds; undefined while the list is closed. */
   const [position, setPosition] = useState<number>();
   const text = search.trim();
-  const found = position === undefined ? [] : findOffers([...offers, ...(parse?.(text) ?? [])], text, value, nameOf);
+  const found = position === undefined ? [] : findOptions([...options, ...(parse?.(text) ?? [])], text, value, nameOf);
   const shown = found.slice(0, MAX_SHOWN);
   const active = Math.min(position ?? 0, shown.length - 1);
   const activeId = active < 0 ? undefined : `${id}-${active}`;
@@ -50,13 +47,13 @@ export function Picker<Item>({ label, placeholder, value, onChange, nameOf, offe
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.isComposing) return;
-    const offer = shown[active];
+    const option = shown[active];
     if (event.key === 'ArrowDown') setPosition(position === undefined || active === shown.length - 1 ? 0 : active + 1);
     else if (event.key === 'ArrowUp') setPosition(active > 0 ? active - 1 : MAX_SHOWN);
     else if (position === undefined) return;
     else if (event.key === 'Escape') setPosition(undefined);
     else if (event.key !== 'Enter') return;
-    else if (offer !== undefined) add(offer.item);
+    else if (option !== undefined) add(option.item);
     event.preventDefault();
   };
 

@@ -2,13 +2,10 @@ import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
 import { withLineFeeds } from '../text/bytes.ts';
 import { describeFault, type Fault, type Language, MAX_LIVE_LENGTH } from '../text/syntax/language.ts';
-import { useValidity } from './fields.tsx';
+import { type ControlProps, useValidity } from './fields.tsx';
 import { Lines } from './source.tsx';
 
-interface Props {
-  readonly label: string;
-  readonly value: string;
-  readonly onChange: (value: string) => void;
+interface Props extends ControlProps<string> {
   readonly language: Language;
   readonly fault?: Fault | undefined;
   /** A fault keeps the form from being submitted. Otherwise it is a warning. */

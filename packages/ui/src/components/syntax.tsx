@@ -5,7 +5,7 @@ import { describeFault, detectLanguage, type Fault, LANGUAGES, type Language } f
 import { Select } from './fields.tsx';
 import { Notice } from './values.tsx';
 
-type Verdict = Awaited<ReturnType<typeof checkSyntax>>;
+type SyntaxResult = Awaited<ReturnType<typeof checkSyntax>>;
 
 /** The language of a named text: the one that the address has, or else the detected one. */
 export function syntaxOf(name: string, text: string): readonly [Language, (language: Language) => void] {
@@ -21,15 +21,15 @@ export function SyntaxSelect({ name, text }: { name: string; text: string }) {
   );
 }
 
-/** Checks a text once it has not changed for `delayMs`. Until then the last verdict stands, so that it does not flicker during typing. */
-export function useVerdict(language: Language, text: string, delayMs = 0): Verdict {
-  const [checked, setChecked] = useState<{ readonly language: Language; readonly verdict: Verdict }>();
+/** Checks a text once it has not changed for `delayMs`. Until then the last result stands, so that it does not flicker during typing. */
+export function useSyntaxCheck(language: Language, text: string, delayMs = 0): SyntaxResult {
+  const [checked, setChecked] = useState<{ readonly language: Language; readonly result: SyntaxResult }>();
   useEffect(() => {
     let isCurrent = true;
     const check = async (): Promise<void> => {
       // The check is only advice, so a parser that cannot be fetched must not stop the user.
-      const verdict = await checkSyntax(language, text).catch(() => undefined);
-      if (isCurrent) setChecked({ language, verdict });
+      const result = await checkSyntax(language, text).catch(() => undefined);
+      if (isCurrent) setChecked({ language, result });
     };
     const timer = setTimeout(() => void check(), delayMs);
     return () => {
@@ -37,11 +37,11 @@ export function useVerdict(language: Language, text: string, delayMs = 0): Verdi
       clearTimeout(timer);
     };
   }, [language, text]);
-  return checked?.language === language ? checked.verdict : undefined;
+  return checked?.language === language ? checked.result : undefined;
 }
 
-export function faultIn(verdict: Verdict): Fault | undefined {
-  return verdict === 'valid' ? undefined : verdict;
+export function faultIn(result: SyntaxResult): Fault | undefined {
+  return result === 'valid' ? undefined : result;
 }
 
 export function SyntaxWarning({ language, fault }: { language: Language; fault: Fault | undefined }) {

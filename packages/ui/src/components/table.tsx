@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks';
 import { parameter, setParameters } from '../api/location.ts';
 import { formatCount } from '../text/format.ts';
 import { Empty } from './empty.tsx';
-import { Select } from './fields.tsx';
+import { type ControlProps, Select } from './fields.tsx';
 import { Icon } from './icon.tsx';
 import { Live } from './loaded.tsx';
 import { type Column, type Filter, filterRows, nextOrder, type Order, parseOrder, searchRows, sortRows } from './table-rows.ts';
@@ -101,16 +101,16 @@ export function Table<Row>({
   );
 }
 
-/** A table of the list that a path of the API answers. */
-export function LiveTable<Row>({ from, ...props }: Omit<Props<Row>, 'rows'> & { from: string }) {
+/** A table of the list that a path of the API answers. `select` chooses and orders the rows. */
+export function LiveTable<Row>({ from, select, ...props }: Omit<Props<Row>, 'rows'> & { from: string; select?: (all: Row[]) => Row[] }) {
   return (
     <Live<Row[]> from={from} what={props.what}>
-      {(rows) => <Table rows={rows} {...props} />}
+      {(rows) => <Table rows={select?.(rows) ?? rows} {...props} />}
     </Live>
   );
 }
 
-export function SearchField({ label, value, onChange }: { label: string; value: string; onChange: (text: string) => void }) {
+export function SearchField({ label, value, onChange }: ControlProps<string>) {
   return (
     <div class="search-field">
       <Icon of={Search} />

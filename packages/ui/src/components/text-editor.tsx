@@ -2,18 +2,17 @@ import { messageOf } from '@lictor/base';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../api/draft.ts';
-import type { Operation } from '../api/request.ts';
 import type { WritePermission } from '../api/permissions.ts';
+import type { Operation } from '../api/request.ts';
 import { keepLineEndings, withLineFeeds } from '../text/bytes.ts';
+import { indentJson } from '../text/format.ts';
 import { checkSyntax } from '../text/syntax/check.ts';
-import { indentJson } from '../text/syntax/indent-json.ts';
-import { describeFault, detectLanguage, LANGUAGES, type Language, MAX_LIVE_LENGTH } from '../text/syntax/language.ts';
+import { describeFault, detectLanguage, type Language, LANGUAGES, MAX_LIVE_LENGTH } from '../text/syntax/language.ts';
 import { propose, WriteButton } from './confirm.tsx';
-import { Conflict } from './conflict.tsx';
-import { Diff } from './diff.tsx';
+import { Conflict, Diff } from './diff.tsx';
 import { Form } from './fields.tsx';
 import { SourceField } from './source-field.tsx';
-import { faultIn, SyntaxSelect, SyntaxWarning, syntaxOf, useVerdict } from './syntax.tsx';
+import { faultIn, syntaxOf, SyntaxSelect, SyntaxWarning, useSyntaxCheck } from './syntax.tsx';
 import { Notice } from './values.tsx';
 
 const TYPING_PAUSE_MS = 250;
@@ -45,7 +44,7 @@ export function TextEditor({ label, title, needs, stored, name, template = '', w
   useDraftGuard(isEdited);
   const language = name === undefined ? detectLanguage('', draft) : syntaxOf(name, draft)[0];
   const isLong = draft.length > MAX_LIVE_LENGTH;
-  const verdict = useVerdict(isLong ? 'text' : language, draft, TYPING_PAUSE_MS);
+  const syntax = useSyntaxCheck(isLong ? 'text' : language, draft, TYPING_PAUSE_MS);
   const edit = (text: string): void => {
     setDraft(text);
     setEdited(true);
@@ -84,8 +83,8 @@ export function TextEditor({ label, title, needs, stored, name, template = '', w
         value={draft}
         onChange={edit}
         language={language}
-        fault={faultIn(verdict)}
-        status={isLong ? 'This text is too long for colours. It is checked when you review it.' : verdict && `Valid ${LANGUAGES[language]}`}
+        fault={faultIn(syntax)}
+        status={isLong ? 'This text is too long for colours. It is checked when you review it.' : syntax && `Valid ${LANGUAGES[language]}`}
         tools={
           <>
             {language === 'json' && (
@@ -112,7 +111,7 @@ function Change({ language, before, after }: { language: Language; before: strin
   const losesLineEndings = before !== after && keepLineEndings(before, withLineFeeds(before)) !== before;
   return (
     <>
-      <SyntaxWarning language={language} fault={faultIn(useVerdict(language, after))} />
+      <SyntaxWarning language={language} fault={faultIn(useSyntaxCheck(language, after))} />
       {losesLineEndings && <Notice tone="warn">The stored text has several kinds of line endings. Saving gives all lines the same.</Notice>}
       <Diff before={before} after={after} />
     </>

@@ -15,6 +15,9 @@ const WORDS_BY_TONE: readonly (readonly [Tone, readonly string[]])[] = [
 
 const NOTICE_ICONS = { good: CircleCheck, warn: TriangleAlert, bad: OctagonAlert, plain: Info };
 
+/** Stands for a figure that does not exist. */
+export const NO_VALUE = <span class="muted">–</span>;
+
 const nowMs = signal(Date.now());
 setInterval(() => (nowMs.value = Date.now()), 10_000);
 
@@ -28,13 +31,7 @@ export function Status({ is, count }: { is: string; count?: number | string | un
 }
 
 export function Tags({ of }: { of: readonly string[] | null | undefined }) {
-  return (
-    <>
-      {of?.map((tag) => (
-        <span class="badge plain">{tag}</span>
-      ))}
-    </>
-  );
+  return of?.map((tag) => <span class="badge plain">{tag}</span>);
 }
 
 export function Notice({ tone = 'plain', children }: { tone?: Tone; children: ComponentChildren }) {
@@ -46,11 +43,17 @@ export function Notice({ tone = 'plain', children }: { tone?: Tone; children: Co
   );
 }
 
-export function Time({ at }: { at: string | null | undefined }) {
+export function WarningList({ of }: { of: readonly string[] }) {
+  return of.map((warning) => <Notice tone="warn">{warning}</Notice>);
+}
+
+/** A time in RFC 3339, or in ms since 1970. */
+export function Time({ at }: { at: string | number | null | undefined }) {
   if (!at) return null;
+  const date = new Date(at);
   return (
-    <time dateTime={at} title={new Date(at).toLocaleString()}>
-      {formatRelative(Date.parse(at), nowMs.value)}
+    <time dateTime={typeof at === 'string' ? at : date.toISOString()} title={date.toLocaleString()}>
+      {formatRelative(date.getTime(), nowMs.value)}
     </time>
   );
 }

@@ -1,9 +1,13 @@
+import { useMemo } from 'preact/hooks';
 import { datacenter, link } from '../api/location.ts';
 import { settings } from '../api/session.ts';
 import { Loaded } from '../components/loaded.tsx';
-import { Page, Tabs } from '../components/page.tsx';
+import { Page, Section, Tabs } from '../components/page.tsx';
+import { CheckTable } from './catalog/checks.tsx';
 import { useDeployment } from './catalog/deployment.ts';
-import { ServiceInstances } from './catalog/service-instances.tsx';
+import { GatewayLinks } from './catalog/gateway.tsx';
+import { checksOf, type Deployment } from './catalog/instance-health.ts';
+import { InstanceTable } from './catalog/instances.tsx';
 import { ServiceSummary } from './catalog/service-summary.tsx';
 import { DestinationAudit } from './intentions/audit.tsx';
 import { IntentionTable } from './intentions/list.tsx';
@@ -73,5 +77,28 @@ function dashboardOf(service: string): string | undefined {
   ]);
   return settings.value.DashboardURLTemplates.service?.replaceAll(/\{\{\s*([\w.]+)\s*\}\}/g, (_whole, key: string) =>
     encodeURIComponent(values.get(key) ?? ''),
+  );
+}
+
+/** The first tab of a service: its instances, the services behind it if it is a gateway, and all checks. */
+function ServiceInstances({ name, deployment }: { name: string; deployment: Deployment }) {
+  const { instances, otherProxies } = deployment;
+  const kind = instances[0]?.Service.Kind ?? '';
+  const checks = useMemo(() => checksOf([...instances, ...otherProxies]), [deployment]);
+  return (
+    <>
+      <InstanceTable of={instances} service={name} />
+      {otherProxies.length > 0 && (
+        <Section title="Other proxies">
+          <InstanceTable what="proxies" scope="proxies" of={otherProxies} />
+        </Section>
+      )}
+      {kind.endsWith('-gateway') && kind !== 'mesh-gateway' && <GatewayLinks kind={kind} name={name} />}
+      {instances.length + otherProxies.length > 0 && (
+        <Section title="Checks">
+          <CheckTable scope="checks" checks={checks} />
+        </Section>
+      )}
+    </>
   );
 }

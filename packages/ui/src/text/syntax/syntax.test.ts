@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkSyntax } from './check.ts';
 import { highlight } from './highlight.ts';
-import { indentJson } from './indent-json.ts';
+import { indentJson } from '../format.ts';
 import { detectLanguage } from './language.ts';
 
 describe('the language of a text', () => {

@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { mayLeavePage } from '../../api/draft.ts';
 import { useLive } from '../../api/live.ts';
 import { beginOidcLogin, listOidcMethods, loginFailure, type OidcMethod, signOut } from '../../api/login.ts';
-import { askAgent, inDatacenter } from '../../api/request.ts';
+import { fetchAgent, inDatacenter } from '../../api/request.ts';
 import { setToken, token } from '../../api/session.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Field } from '../../components/fields.tsx';
@@ -60,7 +60,7 @@ function SignIn({ onClose }: { onClose: () => void }) {
   const input = useRef<HTMLInputElement>(null);
   const signIn = async (): Promise<void> => {
     const secret = input.current?.value.trim() ?? '';
-    await askAgent(inDatacenter('/v1/acl/token/self'), {}, secret);
+    await fetchAgent(inDatacenter('/v1/acl/token/self'), {}, secret);
     setToken(secret);
   };
   return (

@@ -5,20 +5,19 @@ import { useLive } from '../../api/live.ts';
 import { datacenter, link, navigate, remoteDatacenter } from '../../api/location.ts';
 import { call, curl, requireIndex } from '../../api/request.ts';
 import { propose, WriteButton } from '../../components/confirm.tsx';
-import { Conflict } from '../../components/conflict.tsx';
-import { Diff } from '../../components/diff.tsx';
-import { Checkbox, Form, TextField } from '../../components/fields.tsx';
+import { Conflict, Diff } from '../../components/diff.tsx';
+import { Checkbox, type Editing, Form, TextField } from '../../components/fields.tsx';
 import { Picker } from '../../components/picker.tsx';
-import { Source } from '../../components/source.tsx';
 import { SourceField } from '../../components/source-field.tsx';
-import { Notice } from '../../components/values.tsx';
+import { Source } from '../../components/source.tsx';
+import { Notice, WarningList } from '../../components/values.tsx';
 import { keepLineEndings } from '../../text/bytes.ts';
 import { plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { checkRules, findNameProblem, isDatacenter, parseLifetime } from './checks.ts';
-import { type AclWrite, aclCommand } from './command.ts';
+import { aclCommand, type AclWrite } from './command.ts';
 import { GrantFields } from './grant-fields.tsx';
-import { type AclObject, describeGrants, type Link, NOUNS, type Tab, describeObject } from './model.ts';
+import { type AclObject, describeGrants, describeObject, type Link, NOUNS, type Tab } from './model.ts';
 import { newTokenLink } from './secret.tsx';
 
 const LIFETIMES = ['1h', '12h', '7d', '30d', '90d', '365d'];
@@ -29,11 +28,6 @@ interface Props {
   /** The ID of the stored object; undefined for a new one. */
   readonly id?: string;
   readonly stored: AclObject;
-}
-
-interface FieldsProps {
-  readonly value: AclObject;
-  readonly onChange: (fields: AclObject) => void;
 }
 
 /** Creates or edits a token, policy or role. Each field is checked as the servers will check it, before the confirmation opens. */
@@ -113,7 +107,7 @@ function proposeWrite(write: AclWrite, from: AclObject): void {
   });
 }
 
-function NameField(props: FieldsProps & { tab: 'policies' | 'roles'; id: string | undefined; storedName: string | undefined }) {
+function NameField(props: Editing<AclObject> & { tab: 'policies' | 'roles'; id: string | undefined; storedName: string | undefined }) {
   const { tab, id, storedName, value, onChange } = props;
   const others = useLive<Link[]>(`/v1/acl/${tab}`).value?.filter(({ ID }) => ID !== id) ?? [];
   const { Name: name = '' } = value;
@@ -122,7 +116,7 @@ function NameField(props: FieldsProps & { tab: 'policies' | 'roles'; id: string 
   return <TextField label="Name" value={name} onChange={(Name) => onChange({ Name })} problem={problem} required />;
 }
 
-function LifetimeField({ onChange }: Pick<FieldsProps, 'onChange'>) {
+function LifetimeField({ onChange }: Pick<Editing<AclObject>, 'onChange'>) {
   const [text, setText] = useState('');
   const edit = (edited: string): void => {
     const lifetime = parseLifetime(edited);
@@ -148,7 +142,7 @@ function LifetimeField({ onChange }: Pick<FieldsProps, 'onChange'>) {
   );
 }
 
-function PolicyFields({ value: { Rules = '', Datacenters = [] }, onChange }: FieldsProps) {
+function PolicyFields({ value: { Rules = '', Datacenters = [] }, onChange }: Editing<AclObject>) {
   const { count, warnings, fault } = useMemo(() => checkRules(Rules), [Rules]);
   const datacenters = useLive<string[]>('/v1/catalog/datacenters').value ?? [];
   return (
@@ -163,18 +157,14 @@ function PolicyFields({ value: { Rules = '', Datacenters = [] }, onChange }: Fie
         status={Rules.trim() === '' ? 'Write the rules in HCL or JSON.' : plural(count, 'rule')}
         isStrict
       />
-      {warnings.map((warning) => (
-        <Notice key={warning} tone="warn">
-          {warning}
-        </Notice>
-      ))}
+      <WarningList of={warnings} />
       <Picker
         label="Datacenters"
         placeholder={Datacenters.length === 0 ? 'All. Choose some to limit the policy to them' : 'Search datacenters'}
         value={Datacenters}
         onChange={(names) => onChange({ Datacenters: names })}
         nameOf={(name) => name}
-        offers={datacenters.map((item) => ({ item }))}
+        options={datacenters.map((item) => ({ item }))}
         parse={(item) => (isDatacenter(item) ? [{ item, detail: 'as typed' }] : [])}
         nothing="The name of a datacenter has lower-case letters, digits, - and _."
       />

@@ -1,17 +1,16 @@
 import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/browser/acl/internal';
-import { useLive } from '../../api/live.ts';
+import { useLive, useServiceNames } from '../../api/live.ts';
 import { datacenter } from '../../api/location.ts';
+import type { ControlProps, Editing } from '../../components/fields.tsx';
 import { Picker } from '../../components/picker.tsx';
-import type { Offer } from '../../text/offers.ts';
+import type { PickerOption } from '../../text/picker-options.ts';
 import { findServicesProblem, parseNode, parseService } from './checks.ts';
 import { type AclObject, formatNode, formatService, formatTemplate, type Grants, type Link, type TemplatedPolicy } from './model.ts';
 
 const NAME_RULE = 'A name has lower-case letters, digits, and inner - and _.';
 const TEMPLATES = [...POLICY_TEMPLATES.values()];
 
-interface Props {
-  readonly value: AclObject;
-  readonly onChange: (grants: Grants) => void;
+interface Props extends Editing<AclObject> {
   readonly hasRoles: boolean;
   /** A problem of the grants as a whole, which the first picker shows. */
   readonly problem: string | undefined;
@@ -19,7 +18,7 @@ interface Props {
 
 export function GrantFields({ value, onChange, hasRoles, problem }: Props) {
   const { Policies = [], Roles = [], ServiceIdentities = [], NodeIdentities = [], TemplatedPolicies = [], Local = false } = value;
-  const services = Object.keys(useLive<object>('/v1/catalog/services').value ?? {}).filter((name) => !name.endsWith('-sidecar-proxy'));
+  const services = useServiceNames();
   const nodes = useLive<{ readonly Node: string }[]>('/v1/catalog/nodes').value ?? [];
   return (
     <fieldset>
@@ -33,8 +32,8 @@ export function GrantFields({ value, onChange, hasRoles, problem }: Props) {
           value={ServiceIdentities}
           onChange={(identities) => onChange({ ServiceIdentities: identities })}
           nameOf={formatService}
-          offers={services.flatMap((name) => offer(parseService(name)))}
-          parse={(text) => offer(parseService(text), 'as typed')}
+          options={services.flatMap((name) => option(parseService(name)))}
+          parse={(text) => option(parseService(text), 'as typed')}
           nothing={NAME_RULE}
           problem={findServicesProblem(ServiceIdentities, Local)}
         />
@@ -44,8 +43,8 @@ export function GrantFields({ value, onChange, hasRoles, problem }: Props) {
           value={NodeIdentities}
           onChange={(identities) => onChange({ NodeIdentities: identities })}
           nameOf={formatNode}
-          offers={nodes.flatMap(({ Node }) => offer(parseNode(Node, datacenter.value)))}
-          parse={(text) => offer(parseNode(text, datacenter.value), 'as typed')}
+          options={nodes.flatMap(({ Node }) => option(parseNode(Node, datacenter.value)))}
+          parse={(text) => option(parseNode(text, datacenter.value), 'as typed')}
           nothing={NAME_RULE}
         />
       </div>
@@ -55,7 +54,7 @@ export function GrantFields({ value, onChange, hasRoles, problem }: Props) {
         value={TemplatedPolicies}
         onChange={(policies) => onChange({ TemplatedPolicies: policies })}
         nameOf={formatTemplate}
-        offers={TEMPLATES.flatMap(({ TemplateName, Schema, Description }) => (Schema ? [] : offer({ TemplateName }, Description)))}
+        options={TEMPLATES.flatMap(({ TemplateName, Schema, Description }) => (Schema ? [] : option({ TemplateName }, Description)))}
         parse={fillTemplates}
         nothing={`Type a name, such as web or builtin/service:web. ${NAME_RULE}`}
       />
@@ -63,10 +62,7 @@ export function GrantFields({ value, onChange, hasRoles, problem }: Props) {
   );
 }
 
-interface LinkProps {
-  readonly label: 'Policies' | 'Roles';
-  readonly value: readonly Link[];
-  readonly onChange: (links: readonly Link[]) => void;
+interface LinkProps extends ControlProps<readonly Link[]> {
   readonly problem?: string | undefined;
 }
 
@@ -81,7 +77,7 @@ function LinkPicker({ label, problem, ...props }: LinkProps) {
       label={label}
       placeholder={`Search ${what}`}
       nameOf={({ Name }) => Name}
-      offers={rows?.map(({ ID, Name, Description }) => ({ item: { ID, Name }, detail: Description })) ?? []}
+      options={rows?.map(({ ID, Name, Description }) => ({ item: { ID, Name }, detail: Description })) ?? []}
       nothing={rows === undefined ? error || 'Loading…' : `No ${what} match.`}
       problem={deleted ? `${deleted.Name} has been deleted.` : problem}
     />
@@ -89,14 +85,14 @@ function LinkPicker({ label, problem, ...props }: LinkProps) {
 }
 
 /** Offers each template that takes a name, for `web` as well as for `builtin/service:web`. */
-function fillTemplates(text: string): Offer<TemplatedPolicy>[] {
+function fillTemplates(text: string): PickerOption<TemplatedPolicy>[] {
   const name = text.slice(text.indexOf(':') + 1);
   if (!isIdentityName(name)) return [];
   return TEMPLATES.flatMap(({ TemplateName, Schema, Description }) =>
-    Schema ? offer({ TemplateName, TemplateVariables: { name } }, Description) : [],
+    Schema ? option({ TemplateName, TemplateVariables: { name } }, Description) : [],
   );
 }
 
-function offer<Item>(item: Item | undefined, detail?: string): Offer<Item>[] {
+function option<Item>(item: Item | undefined, detail?: string): PickerOption<Item>[] {
   return item === undefined ? [] : [{ item, detail }];
 }

@@ -8,7 +8,7 @@ import { Action } from '../../components/confirm.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { type NamedLink, Page } from '../../components/page.tsx';
-import { Facts, Notice, Time } from '../../components/values.tsx';
+import { Facts, Time, WarningList } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 import { type AclObject, NOUNS, type Tab } from './model.ts';
 import { newTokenLink, TokenSecret } from './secret.tsx';
@@ -71,11 +71,7 @@ function StoredObject({ tab, id, parents }: { tab: Tab; id: string; parents: rea
                 Expires: ExpirationTime ? <Time at={ExpirationTime} /> : tab === 'tokens' && 'never',
               }}
             />
-            {Warnings.map((warning) => (
-              <Notice key={warning} tone="warn">
-                {warning}
-              </Notice>
-            ))}
+            <WarningList of={Warnings} />
             <ObjectForm tab={tab} id={id} stored={stored} />
           </>
         )}

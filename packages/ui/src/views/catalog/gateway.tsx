@@ -2,7 +2,7 @@ import type { GatewayService } from '@lictor/protocol/internal';
 import { link } from '../../api/location.ts';
 import { Live } from '../../components/loaded.tsx';
 import { Section } from '../../components/page.tsx';
-import { type Column, Table } from '../../components/table.tsx';
+import { type Column, LiveTable, Table } from '../../components/table.tsx';
 import { ServiceLink } from '../../components/values.tsx';
 import { path } from '../../text/path.ts';
 
@@ -43,17 +43,13 @@ export function GatewayLinks({ kind, name }: { kind: string; name: string }) {
           )}
         </Live>
       ) : (
-        <Live<GatewayService[]> from={path`/v1/catalog/gateway-services/${name}`} what="linked services">
-          {(linked) => (
-            <Table
-              what="linked services"
-              scope="linked"
-              rows={linked}
-              columns={COLUMNS}
-              id={({ Service, Port }) => `${Service.Name}:${Port}`}
-            />
-          )}
-        </Live>
+        <LiveTable
+          from={path`/v1/catalog/gateway-services/${name}`}
+          what="linked services"
+          scope="linked"
+          columns={COLUMNS}
+          id={({ Service, Port }) => `${Service.Name}:${Port}`}
+        />
       )}
     </Section>
   );

@@ -4,12 +4,12 @@ import { Empty } from '../../components/empty.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Tabs } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
-import { Code, Facts, NodeLink, Notice, ServiceLink, Status, Tags } from '../../components/values.tsx';
+import { Code, Facts, NodeLink, Notice, ServiceLink, Tags } from '../../components/values.tsx';
 import { formatAddress, formatJson } from '../../text/format.ts';
 import { CheckTable } from './checks.tsx';
 import { useDeployment } from './deployment.ts';
 import { addressOf, checksOf, type Instance, isProxy, type Registration } from './instance-health.ts';
-import { causeOf, instanceLink } from './instances.tsx';
+import { InstanceHealth, instanceLink } from './instances.tsx';
 import { Metadata } from './metadata.tsx';
 import { NodeActions } from './node-actions.tsx';
 import { ProxyCard } from './proxy.tsx';
@@ -63,11 +63,7 @@ function Details({ instance, tab }: { instance: Instance; tab: string }) {
       <div class="card summary">
         <Facts
           of={{
-            Health: (
-              <>
-                <Status is={instance.health} /> <span class="aside">{causeOf(instance)}</span>
-              </>
-            ),
+            Health: <InstanceHealth of={instance} />,
             Node: <NodeLink name={Node.Node} />,
             Address: addressOf(instance),
             Kind: Service.Kind || (Service.Connect?.Native && 'native'),

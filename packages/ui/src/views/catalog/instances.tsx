@@ -20,14 +20,7 @@ const SERVICE: Column<Instance> = {
   value: ({ Service }) => Service.Service,
   cell: ({ Service }) => <ServiceLink name={Service.Service} />,
 };
-const HEALTH: Column<Instance> = {
-  name: 'Health',
-  cell: (instance) => (
-    <>
-      <Status is={instance.health} /> <span class="aside">{causeOf(instance)}</span>
-    </>
-  ),
-};
+const HEALTH: Column<Instance> = { name: 'Health', cell: (instance) => <InstanceHealth of={instance} /> };
 const ADDRESS: Column<Instance> = { name: 'Address', value: addressOf, cell: (each) => <span class="unbroken">{addressOf(each)}</span> };
 const SIDECAR: Column<Instance> = {
   name: 'Sidecar',
@@ -92,8 +85,16 @@ export function InstanceLink({ to: { Node, Service } }: { to: Registration }) {
   return <a href={instanceLink(Service.Service, Node.Node, Service.ID)}>{Service.ID}</a>;
 }
 
+export function InstanceHealth({ of }: { of: Instance }) {
+  return (
+    <>
+      <Status is={of.health} /> <span class="aside">{causeOf(of)}</span>
+    </>
+  );
+}
+
 /** Names the part that makes an instance unhealthy, unless it is the instance itself. */
-export function causeOf(instance: Instance): string {
+function causeOf(instance: Instance): string {
   const { health, Checks } = instance;
   if (health === 'passing' || health === ownHealthOf(instance)) return '';
   return Checks.some(({ Status: status }) => status === health) ? 'because of its node' : 'because of its sidecar';

@@ -1,7 +1,7 @@
 import type { ProxyReport } from '@lictor/protocol/internal';
 import { useLive } from '../../api/live.ts';
 import { remoteDatacenter } from '../../api/location.ts';
-import { Facts, Notice, Status, Time } from '../../components/values.tsx';
+import { Facts, Notice, Status, Time, WarningList } from '../../components/values.tsx';
 import { formatCommand } from '../../text/shell.ts';
 import { addressOf, ownHealthOf, type Registration } from './instance-health.ts';
 import { InstanceLink } from './instances.tsx';
@@ -51,9 +51,7 @@ function Problems({ report: { State, Error: error, Rejections, Warnings } }: { r
           The proxy has rejected its {Kind}: {Detail} {Causes.length > 0 && `Look at ${Causes.join(', ')}.`}
         </Notice>
       ))}
-      {Warnings.map((warning) => (
-        <Notice tone="warn">{warning}</Notice>
-      ))}
+      <WarningList of={Warnings} />
     </>
   );
 }

@@ -2,17 +2,15 @@ import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { LiveAnswer } from '../../api/live.ts';
 import { datacenter, link } from '../../api/location.ts';
-import { Facts, ServiceLink, Tags } from '../../components/values.tsx';
+import { Facts, NO_VALUE, ServiceLink, Tags } from '../../components/values.tsx';
 import { formatCount, formatLatency, formatRate, formatShare } from '../../text/format.ts';
 import { figuresOf } from '../traffic/figures.ts';
-import { TroubleBadge, useRecentCalls } from './calls.tsx';
-import { HealthBadge } from './health.tsx';
+import { HealthBadge, TroubleBadge, useRecentCalls } from './health.tsx';
 import { type Deployment, summarize } from './instance-health.ts';
 import { callersOf, edgesTo, isLocal, type Neighbour, upstreamsOf } from './neighbours.ts';
 
 const MAX_NEIGHBOURS = 8;
 const MAX_TAGS = 20;
-const NONE = <span class="muted">–</span>;
 
 /** The head of a service's page: its health, the calls that it receives, and its neighbours. It has its full height before they arrive. */
 export function ServiceSummary({ name, answer }: { name: string; answer: LiveAnswer<Deployment> }) {
@@ -21,7 +19,7 @@ export function ServiceSummary({ name, answer }: { name: string; answer: LiveAns
   const received = traffic ? edgesTo(name, traffic) : [];
   const figures = traffic && received.length > 0 ? figuresOf(received, traffic) : undefined;
   const list = (neighbours: readonly Neighbour[] | undefined): ComponentChildren => {
-    if (neighbours === undefined) return NONE;
+    if (neighbours === undefined) return NO_VALUE;
     if (neighbours.length === 0) return <span class="muted">{traffic?.Hidden ? 'none that your token may see' : 'none seen'}</span>;
     return <Neighbours of={neighbours} service={name} />;
   };
@@ -35,13 +33,13 @@ export function ServiceSummary({ name, answer }: { name: string; answer: LiveAns
       <div class="figures">
         <Facts
           of={{
-            [answer.isFiltered ? 'Health of the visible part' : 'Health']: health ?? NONE,
-            Instances: registered ? formatCount(registered.health.InstanceCount) : NONE,
-            'Rate, 5 min': figures ? formatRate(figures.perSecond) : NONE,
-            Success: figures?.success === undefined ? NONE : formatShare(figures.success),
+            [answer.isFiltered ? 'Health of the visible part' : 'Health']: health ?? NO_VALUE,
+            Instances: registered ? formatCount(registered.health.InstanceCount) : NO_VALUE,
+            'Rate, 5 min': figures ? formatRate(figures.perSecond) : NO_VALUE,
+            Success: figures?.success === undefined ? NO_VALUE : formatShare(figures.success),
             Denied: figures?.denied ? formatShare(figures.denied) : undefined,
-            P50: figures?.latencyMs ? formatLatency(figures.latencyMs.P50) : NONE,
-            P99: figures?.latencyMs ? formatLatency(figures.latencyMs.P99) : NONE,
+            P50: figures?.latencyMs ? formatLatency(figures.latencyMs.P50) : NO_VALUE,
+            P99: figures?.latencyMs ? formatLatency(figures.latencyMs.P99) : NO_VALUE,
           }}
         />
       </div>

@@ -9,9 +9,8 @@ import { Loaded } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { ServiceLink, Tags } from '../../components/values.tsx';
-import { figureColumns, TroubleBadge, useRecentCalls } from './calls.tsx';
+import { figureColumns, HealthBadge, TroubleBadge, useRecentCalls } from './health.tsx';
 import { serviceFilters } from './filters.ts';
-import { HealthBadge } from './health.tsx';
 import { describeMembership, rowsOf, type ServiceRow, withoutSidecars } from './service-rows.ts';
 import { SERVICES, withInstanceHealth } from './summaries.ts';
 

@@ -1,7 +1,7 @@
 import { type CaRoot, type CertificateLife, expiresSoon } from '@lictor/protocol/internal';
 import { useEffect, useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
-import { askAgent } from '../../api/request.ts';
+import { fetchJson } from '../../api/request.ts';
 import { type Column, Table } from '../../components/table.tsx';
 import { Notice, Status, Time } from '../../components/values.tsx';
 import { readCertificate } from '../../text/certificate.ts';
@@ -47,7 +47,7 @@ export function Expiry({ root }: { root: CaRoot }) {
         .filter((each) => stateOf(each) !== 'valid')
         .map(({ name, notAfterMs }) => (
           <Notice tone="bad">
-            Expiry of the {name.toLowerCase()}: <Time at={new Date(notAfterMs).toISOString()} />.
+            Expiry of the {name.toLowerCase()}: <Time at={notAfterMs} />.
           </Notice>
         ))}
       <Table what="certificates" scope="expiry" rows={certificates} columns={COLUMNS} id={({ name }) => name} />
@@ -92,7 +92,7 @@ function useAgentCertificate(): Expiring[] {
 }
 
 async function readAgentExpiry(): Promise<number | undefined> {
-  const { Gauges } = (await (await askAgent('/v1/agent/metrics')).json()) as AgentMetrics;
+  const { Gauges } = await fetchJson<AgentMetrics>('/v1/agent/metrics');
   const seconds = Gauges.find(({ Name }) => Name.endsWith(AGENT_GAUGE))?.Value;
   return seconds === undefined ? undefined : Date.now() + seconds * 1000;
 }

@@ -7,7 +7,7 @@ import { Action } from '../../components/confirm.tsx';
 import { Empty } from '../../components/empty.tsx';
 import { Live } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';
-import { type Column, type Filter, Table } from '../../components/table.tsx';
+import { type Column, type Filter, LiveTable, Table } from '../../components/table.tsx';
 import { NodeLink, Notice, Status } from '../../components/values.tsx';
 import { decodeBase64, maybeText } from '../../text/bytes.ts';
 import { formatAddress } from '../../text/format.ts';
@@ -72,17 +72,14 @@ const EVENT_COLUMNS: readonly Column<ListedEvent>[] = [
 export function MembersPage() {
   return (
     <GossipPage title="Members">
-      <Live<ListedMember[]> from="/v1/agent/members" what="members">
-        {(members) => (
-          <Table
-            what="members"
-            rows={members.toSorted(failedFirst)}
-            columns={MEMBER_COLUMNS}
-            filters={MEMBER_FILTERS}
-            id={({ Name }) => Name}
-          />
-        )}
-      </Live>
+      <LiveTable
+        from="/v1/agent/members"
+        what="members"
+        select={(members) => members.toSorted(failedFirst)}
+        columns={MEMBER_COLUMNS}
+        filters={MEMBER_FILTERS}
+        id={({ Name }) => Name}
+      />
     </GossipPage>
   );
 }

@@ -1,13 +1,13 @@
 import { isObject, parseHostPort } from '@lictor/base';
 import { isPeerName, type Peering } from '@lictor/protocol/internal';
 import { splitList } from '../../text/format.ts';
-import type { Remarks } from '../../text/remarks.ts';
+import type { FieldMessages } from '../../components/fields.tsx';
 
 /** Only the cluster that dials has a `PeerID`. */
 export type KnownPeering = Pick<Peering, 'ID' | 'Name' | 'State' | 'PeerID'>;
 
 /** A name in use may be renewed in the same direction, and never in the other. */
-export function checkPeerName(name: string, step: 'generate' | 'establish', peerings: readonly KnownPeering[]): Remarks {
+export function checkPeerName(name: string, step: 'generate' | 'establish', peerings: readonly KnownPeering[]): FieldMessages {
   if (name === '') return {};
   if (!isPeerName(name)) return { problem: 'Use up to 63 lower-case letters, digits and inner hyphens.' };
   const peering = peerings.find(({ Name }) => Name === name);
@@ -23,7 +23,7 @@ export function checkPeerName(name: string, step: 'generate' | 'establish', peer
     : { problem: `The name is in use for a peer that dials this cluster. Choose another, or delete that peering.` };
 }
 
-export function checkAddresses(text: string): Remarks {
+export function checkAddresses(text: string): FieldMessages {
   const invalid = splitList(text).find((address) => {
     const parsed = parseHostPort(address);
     return !parsed?.port || !/^[\w.:-]+$/.test(parsed.host);
@@ -37,7 +37,7 @@ export function unwrapToken(text: string): string {
 }
 
 /** Says where a peering token leads, or what is wrong with it. No remark quotes its secret. */
-export function checkPeeringToken(text: string, peerings: readonly KnownPeering[]): Remarks {
+export function checkPeeringToken(text: string, peerings: readonly KnownPeering[]): FieldMessages {
   const token = unwrapToken(text);
   if (token === '') return {};
   // Every token begins with these letters, which are `{"` in base64.

@@ -36,10 +36,6 @@ export function permissionFor(kind: ConfigEntryKind, name: string): WritePermiss
   return KINDS[kind] === 'mesh' ? ['mesh'] : [KINDS[kind], name];
 }
 
-export function emptyEntry(Kind: ConfigEntryKind, Name: string): EntryFields {
-  return Kind === 'mesh' ? { Kind } : { Kind, Name };
-}
-
 /** Removes the fields that the servers maintain, because they refuse some of those in a write. */
 export function writableFields(entry: ConfigEntry): EntryFields {
   const fields = omit(entry, /^(?:CreateIndex|ModifyIndex|Hash|Status)$/);

@@ -6,7 +6,7 @@ import { Live } from '../../components/loaded.tsx';
 import { type NamedLink, Section } from '../../components/page.tsx';
 import { Table } from '../../components/table.tsx';
 import { Notice } from '../../components/values.tsx';
-import { emptyEntry, putEntry, writableFields } from '../config/entry.ts';
+import { putEntry, writableFields } from '../config/entry.ts';
 import { describePair, intentionLink } from './pair.ts';
 import { changeEntry, type IntentionsEntry, useIntentionsEntry } from './write.tsx';
 
@@ -27,7 +27,7 @@ export function AuditBanner() {
 export function MeshAudit() {
   const mesh = useLive<ConfigEntry>(MESH);
   const isOn = mesh.value?.AuditIntentions === true;
-  const fields = { ...(mesh.value ? writableFields(mesh.value) : emptyEntry('mesh', 'mesh')), AuditIntentions: !isOn };
+  const fields = { ...(mesh.value ? writableFields(mesh.value) : { Kind: 'mesh' }), AuditIntentions: !isOn };
   const verb = isOn ? 'Enforce intentions' : 'Audit the whole mesh';
   const action = (
     <Action

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../../api/draft.ts';
-import { useLive } from '../../api/live.ts';
+import { useServiceNames } from '../../api/live.ts';
 import { link, navigate } from '../../api/location.ts';
 import { Action, propose, WriteButton } from '../../components/confirm.tsx';
-import { Conflict } from '../../components/conflict.tsx';
+import { Conflict } from '../../components/diff.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Page, Section } from '../../components/page.tsx';
@@ -28,8 +28,7 @@ interface Fields {
 /** Asks for the pair first, so that the form can show an intention that the pair already has. */
 export function NewIntentionPage({ destination }: { destination: string }) {
   const [pair, setPair] = useState({ Source: '', SourcePeer: '', Destination: destination });
-  const services = Object.keys(useLive<object>('/v1/catalog/services').value ?? {});
-  const names = ['*', ...services.filter((name) => !name.endsWith('-sidecar-proxy'))];
+  const names = ['*', ...useServiceNames()];
   return (
     <Page title="Create intention" parents={[['Intentions', link('intentions')]]}>
       <Form onSubmit={() => navigate(intentionLink(pair))}>

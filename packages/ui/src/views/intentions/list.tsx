@@ -3,9 +3,8 @@ import { ShieldCheck } from 'lucide';
 import { link } from '../../api/location.ts';
 import { lictor } from '../../api/request.ts';
 import { Empty } from '../../components/empty.tsx';
-import { Live } from '../../components/loaded.tsx';
 import { Page, Tabs } from '../../components/page.tsx';
-import { type Column, type Filter, Table } from '../../components/table.tsx';
+import { type Column, type Filter, LiveTable } from '../../components/table.tsx';
 import { Status } from '../../components/values.tsx';
 import { describeMatch } from '../../text/match.ts';
 import { MeshAudit } from './audit.tsx';
@@ -83,18 +82,15 @@ export function IntentionTable({ service }: { service?: string }) {
   return (
     <>
       <DefaultPolicy destination={service} />
-      <Live<Intention[]> from="/v1/connect/intentions" what="intentions">
-        {(all) => (
-          <Table
-            what="intentions"
-            rows={all.filter(concerns)}
-            columns={COLUMNS}
-            filters={FILTERS}
-            empty={empty}
-            id={(rule) => queryOf(pairOf(rule))}
-          />
-        )}
-      </Live>
+      <LiveTable
+        from="/v1/connect/intentions"
+        what="intentions"
+        select={(all) => all.filter(concerns)}
+        columns={COLUMNS}
+        filters={FILTERS}
+        empty={empty}
+        id={(rule) => queryOf(pairOf(rule))}
+      />
     </>
   );
 }

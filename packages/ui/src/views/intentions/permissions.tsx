@@ -1,12 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import { Checkbox, Select, TextField } from '../../components/fields.tsx';
+import { Checkbox, type Editing, Select, TextField } from '../../components/fields.tsx';
 import { PATH_TESTS, testOf, VALUE_TESTS } from '../../text/match.ts';
 import type { HeaderCondition, Permission } from './pair.ts';
-
-interface Editing<Value> {
-  readonly value: Value;
-  readonly onChange: (value: Value) => void;
-}
 
 export const NEW_PERMISSION: Permission = { Action: 'allow', HTTP: { PathPrefix: '/' } };
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];

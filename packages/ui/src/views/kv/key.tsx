@@ -7,7 +7,7 @@ import { Action, WriteButton } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Loaded } from '../../components/loaded.tsx';
 import { Source } from '../../components/source.tsx';
-import { faultIn, SyntaxSelect, SyntaxWarning, syntaxOf, useVerdict } from '../../components/syntax.tsx';
+import { faultIn, SyntaxSelect, SyntaxWarning, syntaxOf, useSyntaxCheck } from '../../components/syntax.tsx';
 import { TextEditor } from '../../components/text-editor.tsx';
 import { Facts, Notice } from '../../components/values.tsx';
 import { decodeBase64, maybeText } from '../../text/bytes.ts';
@@ -89,7 +89,7 @@ export function KeyPage({ name }: { name: string }) {
 
 function Value({ name, text }: { name: string; text: string }) {
   const [language] = syntaxOf(name, text);
-  const fault = faultIn(useVerdict(text.length > MAX_LIVE_LENGTH ? 'text' : language, text));
+  const fault = faultIn(useSyntaxCheck(text.length > MAX_LIVE_LENGTH ? 'text' : language, text));
   return (
     <>
       <SyntaxWarning language={language} fault={fault} />

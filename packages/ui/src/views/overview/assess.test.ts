@@ -1,10 +1,10 @@
 import type { TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { knowledgeOf, placeOf, type TroubledPair, troubledPairs, verdictOf } from './assess.ts';
+import { coverageOf, routeOf, type TroubledPair, troubledPairs, overallStatusOf } from './assess.ts';
 
 const WHOLE = { status: 200, error: '', isFiltered: false };
 
-describe('the verdict', () => {
+describe('the overall status', () => {
   it.each([
     ['well', {}, false],
     ['pending', { status: 0 }, false],
@@ -12,9 +12,9 @@ describe('the verdict', () => {
     ['partial', { status: 500, error: 'No cluster leader' }, false],
     ['partial', { isFiltered: true }, false],
     ['partial', {}, true],
-  ])('is %s with the answer %j, where hiding is %s', (verdict, answer, mayHide) => {
-    const knowledge = [knowledgeOf('nodes', WHOLE), knowledgeOf('services', { ...WHOLE, ...answer }, mayHide)];
-    expect([verdictOf(0, knowledge), verdictOf(1, knowledge)]).toEqual([verdict, 'trouble']);
+  ])('is %s with the answer %j, where hiding is %s', (overall, answer, mayHide) => {
+    const coverage = [coverageOf('nodes', WHOLE), coverageOf('services', { ...WHOLE, ...answer }, mayHide)];
+    expect([overallStatusOf(0, coverage), overallStatusOf(1, coverage)]).toEqual([overall, 'trouble']);
   });
 });
 
@@ -45,5 +45,5 @@ it.each([
   ['upstreams', 'web => db', { route: ['services', 'db', 'intentions'] }],
   ['entries', 'service-router/web', { route: ['config', 'service-router', 'web'] }],
 ])('leads from a finding of %s about %s to its object', (check, Subject, place) => {
-  expect(placeOf(check, { Subject })).toEqual(place);
+  expect(routeOf(check, { Subject })).toEqual(place);
 });

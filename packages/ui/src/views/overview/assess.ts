@@ -1,28 +1,23 @@
 import type { DoctorFinding, ObservedTraffic, TrafficEdge } from '@lictor/protocol/internal';
+import type { LiveAnswer } from '../../api/live.ts';
 import { worstFirst } from '../catalog/summaries.ts';
 import { type Figures, figuresOf, rankOf } from '../traffic/figures.ts';
 
 /** How much is known of one subject of the overview. Only `whole` can prove that nothing is wrong. */
-export type Knowledge = { readonly is: 'whole' | 'pending' } | { readonly is: 'partial'; readonly reason: string };
+export type Coverage = { readonly is: 'whole' | 'pending' } | { readonly is: 'partial'; readonly reason: string };
 
-export type Verdict = 'trouble' | 'pending' | 'partial' | 'well';
+export type OverallStatus = 'trouble' | 'pending' | 'partial' | 'well';
 
 export interface TroubledPair {
   readonly pair: Pick<TrafficEdge, 'Source' | 'SourcePeer' | 'Destination'>;
   readonly figures: Figures;
 }
 
-interface Answer {
-  readonly status: number;
-  readonly error: string;
-  readonly isFiltered: boolean;
-}
-
 /**
  * @param what a plural noun for the content of the answer
  * @param mayHide says that the token's rules may hide items although the answer does not say so
  */
-export function knowledgeOf(what: string, { status, error, isFiltered }: Answer, mayHide = false): Knowledge {
+export function coverageOf(what: string, { status, error, isFiltered }: Omit<LiveAnswer<unknown>, 'value'>, mayHide = false): Coverage {
   if (status === 0) return { is: 'pending' };
   if (status === 403) return { is: 'partial', reason: `The ${what} are hidden from your token.` };
   if (status !== 200) return { is: 'partial', reason: `The ${what} cannot be read: ${error}` };
@@ -30,10 +25,10 @@ export function knowledgeOf(what: string, { status, error, isFiltered }: Answer,
   return { is: 'partial', reason: `Some ${what} ${isFiltered ? 'are' : 'may be'} hidden from your token.` };
 }
 
-export function verdictOf(concerns: number, knowledge: readonly Knowledge[]): Verdict {
+export function overallStatusOf(concerns: number, coverage: readonly Coverage[]): OverallStatus {
   if (concerns > 0) return 'trouble';
-  if (knowledge.some(({ is }) => is === 'pending')) return 'pending';
-  return knowledge.some(({ is }) => is === 'partial') ? 'partial' : 'well';
+  if (coverage.some(({ is }) => is === 'pending')) return 'pending';
+  return coverage.some(({ is }) => is === 'partial') ? 'partial' : 'well';
 }
 
 /** The pairs with errors and those with denials, each judged without the other, because one pair can have both. */
@@ -53,7 +48,7 @@ export function troubledPairs(traffic: ObservedTraffic): Record<'failing' | 'den
 }
 
 /** The page of the object that a finding of the doctor concerns. The form of the subject depends on the check. */
-export function placeOf(check: string, { Subject }: Pick<DoctorFinding, 'Subject'>): { route: string[]; filter?: string } {
+export function routeOf(check: string, { Subject }: Pick<DoctorFinding, 'Subject'>): { route: string[]; filter?: string } {
   if (check === 'upstreams') return { route: ['services', Subject.split(' => ').at(-1)!, 'intentions'] };
   if (Subject === 'cluster') return { route: [check === 'certificates' ? 'ca' : check === 'versions' ? 'members' : 'servers'] };
   const [, owner, name] = /^([^/]+)\/(.+)$/s.exec(Subject) ?? [];

@@ -5,14 +5,13 @@ import { Icon } from '../../components/icon.tsx';
 import { Page } from '../../components/page.tsx';
 import { Time, type Tone, toneOf } from '../../components/values.tsx';
 import { plural } from '../../text/format.ts';
-import { type Knowledge, type Verdict, verdictOf } from './assess.ts';
-import { examine, isAtWork, useDoctor } from './doctor.ts';
-import { concernsOf, TopicCard, type Topic } from './topic-card.tsx';
-import { useReadings } from './readings.ts';
+import { type Coverage, type OverallStatus, overallStatusOf } from './assess.ts';
+import { runDoctor, isRunning, useDoctor, useOverviewData } from './data.ts';
 import { Tiles } from './tiles.tsx';
+import { concernsOf, type Topic, TopicCard } from './topic-card.tsx';
 import { deniedTopic, doctorTopic, expiryTopic, failingTopic } from './topics.tsx';
 
-const HEADLINES: Readonly<Record<Verdict, readonly [tone: Tone, icon: IconNode, title: string, text: string]>> = {
+const HEADLINES: Readonly<Record<OverallStatus, readonly [tone: Tone, icon: IconNode, title: string, text: string]>> = {
   trouble: ['warn', TriangleAlert, 'Needs attention', ''],
   pending: ['plain', CircleDashed, 'Checking…', 'Not all answers have arrived.'],
   partial: ['plain', EyeOff, 'Not everything could be checked', 'Nothing is wrong in the part that was.'],
@@ -22,31 +21,31 @@ const HEADLINES: Readonly<Record<Verdict, readonly [tone: Tone, icon: IconNode, 
 type Topics = Readonly<Record<'failing' | 'denied' | 'expiry' | 'doctor', Topic>>;
 
 export function OverviewPage() {
-  const readings = useReadings();
+  const data = useOverviewData();
   // The servers' answer tells whether the token exists and has operator:read. Without a leader that answer takes seconds.
-  const mayExamine = readings.autopilot.status !== 403 && (readings.autopilot.status !== 0 || readings.leader.value === '');
-  const examination = useDoctor(mayExamine && remoteDatacenter.value === undefined);
+  const mayRunDoctor = data.autopilot.status !== 403 && (data.autopilot.status !== 0 || data.leader.value === '');
+  const run = useDoctor(mayRunDoctor && remoteDatacenter.value === undefined);
   const topics: Topics = {
-    failing: failingTopic(readings),
-    denied: deniedTopic(readings),
-    expiry: expiryTopic(readings, examination),
-    doctor: doctorTopic(readings, examination),
+    failing: failingTopic(data),
+    denied: deniedTopic(data),
+    expiry: expiryTopic(data, run),
+    doctor: doctorTopic(data, run),
   };
-  const again = examination && (
+  const again = run && (
     <>
       <span class="aside">
-        <Time at={new Date(examination.startedAtMs).toISOString()} />
+        <Time at={run.startedAtMs} />
       </span>
-      <button type="button" aria-disabled={isAtWork(examination)} onClick={() => isAtWork(examination) || void examine()}>
+      <button type="button" aria-disabled={isRunning(run)} onClick={() => isRunning(run) || void runDoctor()}>
         Check again
       </button>
     </>
   );
-  const allPassed = `All ${plural(examination?.report?.Checks.length ?? 0, 'check')} have passed.`;
+  const allPassed = `All ${plural(run?.report?.Checks.length ?? 0, 'check')} have passed.`;
   return (
     <Page title="Overview">
       <Headline topics={topics} />
-      <Tiles of={readings} />
+      <Tiles of={data} />
       <div class="overview-topics">
         <div class="stack">
           <TopicCard title="Failing" icon={TriangleAlert} topic={topics.failing} calm="No server, node, service or edge fails." />
@@ -63,16 +62,16 @@ export function OverviewPage() {
 
 function Headline({ topics }: { topics: Topics }) {
   const concerns = Object.values(topics).flatMap(concernsOf);
-  const knowledge: Knowledge[] = Object.values(topics).flatMap((topic) => topic.knowledge);
-  if (outage.value !== undefined) knowledge.push({ is: 'partial', reason: outage.value });
-  const verdict = verdictOf(concerns.length, knowledge);
-  const [tone, icon, title, text] = HEADLINES[verdict];
+  const coverage: Coverage[] = Object.values(topics).flatMap((topic) => topic.coverage);
+  if (outage.value !== undefined) coverage.push({ is: 'partial', reason: outage.value });
+  const overall = overallStatusOf(concerns.length, coverage);
+  const [tone, icon, title, text] = HEADLINES[overall];
   return (
     <div class={`overview-headline ${concerns.some(({ status }) => toneOf(status) === 'bad') ? 'bad' : tone}`} role="status">
       <Icon of={icon} />
       <div>
         <strong>{title}</strong>
-        <div>{verdict === 'trouble' ? countConcerns(topics) : text}</div>
+        <div>{overall === 'trouble' ? countConcerns(topics) : text}</div>
       </div>
     </div>
   );

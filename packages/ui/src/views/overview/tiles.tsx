@@ -4,12 +4,12 @@ import { Icon } from '../../components/icon.tsx';
 import { formatCount, formatRate, formatShare, plural } from '../../text/format.ts';
 import { worstOf } from '../catalog/summaries.ts';
 import { figuresOf } from '../traffic/figures.ts';
-import type { Readings } from './readings.ts';
+import type { OverviewData } from './data.ts';
 
 /** A figure and the line below it. Both are absent while they are unknown. */
 type Content = readonly [figure?: string | undefined, caption?: string];
 
-export function Tiles({ of }: { of: Readings }) {
+export function Tiles({ of }: { of: OverviewData }) {
   return (
     <div class="overview-tiles">
       <Tile name="Leader" icon={Crown} href={link('servers')} content={leaderOf(of)} />
@@ -32,7 +32,7 @@ function Tile({ name, icon, href, content: [figure = '–', caption] }: { name: 
   );
 }
 
-function leaderOf({ leader, autopilot }: Readings): Content {
+function leaderOf({ leader, autopilot }: OverviewData): Content {
   if (leader.status !== 200) return [];
   if (leader.value === '') return ['none', 'writes fail'];
   if (autopilot.status !== 200 || autopilot.value === undefined) return [leader.value];
@@ -42,21 +42,21 @@ function leaderOf({ leader, autopilot }: Readings): Content {
 }
 
 /** Each member of the gossip pool has this check in the catalog, which unlike the pool can be read in any datacenter. */
-function membersOf({ nodeChecks }: Readings): Content {
+function membersOf({ nodeChecks }: OverviewData): Content {
   const members = nodeChecks.value?.filter(({ CheckID }) => CheckID === 'serfHealth');
   if (members === undefined || members.length === 0) return [];
   const failed = members.filter(({ Status }) => Status !== 'passing').length;
   return [formatCount(members.length), failed === 0 ? 'none has failed' : `${formatCount(failed)} failed`];
 }
 
-function servicesOf({ services: { value } }: Readings): Content {
+function servicesOf({ services: { value } }: OverviewData): Content {
   if (value === undefined || value.length === 0) return [];
   const instances = value.reduce((sum, { InstanceCount }) => sum + InstanceCount, 0);
   const failing = value.filter((service) => worstOf(service) === 'critical').length;
   return [formatCount(value.length), failing === 0 ? plural(instances, 'instance') : `${formatCount(failing)} with failing instances`];
 }
 
-function callsOf({ traffic: { value } }: Readings): Content {
+function callsOf({ traffic: { value } }: OverviewData): Content {
   if (value === undefined || value.Hidden === 'all') return [];
   if (value.Edges.length === 0) return [undefined, 'none seen in the last 5 minutes'];
   const { perSecond, success } = figuresOf(value.Edges, value);

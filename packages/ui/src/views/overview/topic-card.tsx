@@ -4,7 +4,7 @@ import { useId, useState } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
 import { Status, toneOf } from '../../components/values.tsx';
 import { formatCount } from '../../text/format.ts';
-import type { Knowledge } from './assess.ts';
+import type { Coverage } from './assess.ts';
 
 const FIRST_ITEMS = 6;
 const FURTHER_ITEMS = 50;
@@ -21,7 +21,7 @@ export interface Item {
 /** What the overview says about one question. */
 export interface Topic {
   readonly items: readonly Item[];
-  readonly knowledge: readonly Knowledge[];
+  readonly coverage: readonly Coverage[];
 }
 
 interface Props {
@@ -38,11 +38,11 @@ export function concernsOf({ items }: Topic): readonly Item[] {
   return items.filter(({ status }) => ['bad', 'warn'].includes(toneOf(status)));
 }
 
-export function TopicCard({ title, icon, topic: { items, knowledge }, calm, actions }: Props) {
+export function TopicCard({ title, icon, topic: { items, coverage }, calm, actions }: Props) {
   const id = useId();
   const [shown, setShown] = useState(FIRST_ITEMS);
-  const isPending = knowledge.some(({ is }) => is === 'pending');
-  const gaps = knowledge.flatMap((each) => (each.is === 'partial' ? each.reason : []));
+  const isPending = coverage.some(({ is }) => is === 'pending');
+  const gaps = coverage.flatMap((each) => (each.is === 'partial' ? each.reason : []));
   return (
     <section class="card topic" aria-labelledby={id}>
       <div class="heading">

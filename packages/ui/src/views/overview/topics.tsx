@@ -5,17 +5,16 @@ import { formatRate, formatShare, plural } from '../../text/format.ts';
 import { countChecks, describeHealth, failingFirst, severityOf, worstFirst, worstOf } from '../catalog/summaries.ts';
 import { certificatesOf, stateOf } from '../cluster/expiry.tsx';
 import { describePair, sourceOf } from '../intentions/pair.ts';
-import { type Knowledge, knowledgeOf, placeOf, type TroubledPair, troubledPairs } from './assess.ts';
-import { type Examination, isAtWork } from './doctor.ts';
-import type { Readings } from './readings.ts';
+import { type Coverage, coverageOf, routeOf, type TroubledPair, troubledPairs } from './assess.ts';
+import { type DoctorRun, isRunning, type OverviewData } from './data.ts';
 import type { Item, Topic } from './topic-card.tsx';
 
 const MESH_DISABLED = 'Connect must be enabled';
 
-export function failingTopic(readings: Readings): Topic {
-  const { leader, autopilot, nodeChecks, services, traffic, isAnonymous } = readings;
+export function failingTopic(data: OverviewData): Topic {
+  const { leader, autopilot, nodeChecks, services, traffic, isAnonymous } = data;
   const items = [
-    ...serverItems(readings),
+    ...serverItems(data),
     ...nodeItems(nodeChecks.value ?? []),
     ...(services.value ?? []).filter((service) => severityOf(worstOf(service)) > 0).map(serviceItem),
     ...(traffic.value ? troubledPairs(traffic.value).failing : []).map((each) =>
@@ -24,18 +23,18 @@ export function failingTopic(readings: Readings): Topic {
   ];
   return {
     items: worstFirst(items, ({ status }) => Number(toneOf(status) === 'bad')),
-    knowledge: [
+    coverage: [
       { is: leader.status === 0 ? 'pending' : 'whole' },
-      knowledgeOf('servers', autopilot),
-      knowledgeOf('nodes', nodeChecks, isAnonymous),
-      knowledgeOf('services', services, isAnonymous),
-      ...knowledgeOfCalls(readings),
+      coverageOf('servers', autopilot),
+      coverageOf('nodes', nodeChecks, isAnonymous),
+      coverageOf('services', services, isAnonymous),
+      ...coverageOfCalls(data),
     ],
   };
 }
 
-export function deniedTopic(readings: Readings): Topic {
-  const { value } = readings.traffic;
+export function deniedTopic(data: OverviewData): Topic {
+  const { value } = data.traffic;
   const items = (value ? troubledPairs(value).denied : []).map((each) => {
     const { denied, audited } = each.figures;
     return pairItem(
@@ -43,11 +42,11 @@ export function deniedTopic(readings: Readings): Topic {
       denied > 0 ? `${formatShare(denied)} of its calls are denied` : `${formatShare(audited)} pass only by audit mode`,
     );
   });
-  return { items, knowledge: knowledgeOfCalls(readings) };
+  return { items, coverage: coverageOfCalls(data) };
 }
 
 /** The mesh's certificates are followed live. Those of the agents are known from the doctor alone. */
-export function expiryTopic({ roots }: Readings, examination: Examination | undefined): Topic {
+export function expiryTopic({ roots }: OverviewData, run: DoctorRun | undefined): Topic {
   const root = roots.value?.Roots?.find(({ Active }) => Active);
   const ofMesh = (root ? certificatesOf(root) : []).map(
     (certificate): Item => ({
@@ -56,27 +55,27 @@ export function expiryTopic({ roots }: Readings, examination: Examination | unde
       status: stateOf(certificate),
       detail: (
         <>
-          {stateOf(certificate) === 'expired' ? 'Expired' : 'Expires'} <Time at={new Date(certificate.notAfterMs).toISOString()} />
+          {stateOf(certificate) === 'expired' ? 'Expired' : 'Expires'} <Time at={certificate.notAfterMs} />
           {stateOf(certificate) !== 'valid' && `. It is renewed ${certificate.renewal}.`}
         </>
       ),
     }),
   );
-  const check = examination?.report?.Checks.find(({ ID }) => ID === 'certificates');
+  const check = run?.report?.Checks.find(({ ID }) => ID === 'certificates');
   const ofAgents = check?.Findings.filter(({ Subject }) => Subject !== 'cluster').map((finding) => findingItem(check, finding)) ?? [];
-  const knowledge: Knowledge[] = roots.error.includes(MESH_DISABLED) ? [] : [knowledgeOf('roots of the mesh', roots)];
-  if (examination && isAtWork(examination)) knowledge.push({ is: 'pending' });
-  else if (check?.Unchecked.length !== 0) knowledge.push({ is: 'partial', reason: "The agents' own certificates are not all checked." });
-  return { items: [...ofAgents, ...ofMesh], knowledge };
+  const coverage: Coverage[] = roots.error.includes(MESH_DISABLED) ? [] : [coverageOf('roots of the mesh', roots)];
+  if (run && isRunning(run)) coverage.push({ is: 'pending' });
+  else if (check?.Unchecked.length !== 0) coverage.push({ is: 'partial', reason: "The agents' own certificates are not all checked." });
+  return { items: [...ofAgents, ...ofMesh], coverage };
 }
 
-export function doctorTopic({ autopilot }: Readings, examination: Examination | undefined): Topic {
-  const without = (reason: string): Topic => ({ items: [], knowledge: [{ is: 'partial', reason }] });
+export function doctorTopic({ autopilot }: OverviewData, run: DoctorRun | undefined): Topic {
+  const without = (reason: string): Topic => ({ items: [], coverage: [{ is: 'partial', reason }] });
   if (remoteDatacenter.value !== undefined) return without(`Only an agent of ${remoteDatacenter.value} can run the doctor there.`);
   if (autopilot.status === 403) return without('The doctor needs a token with operator:read.');
-  if (examination?.error !== undefined) return without(`The doctor has failed: ${examination.error}`);
-  if (examination?.report === undefined) return { items: [], knowledge: [{ is: 'pending' }] };
-  const { Checks } = examination.report;
+  if (run?.error !== undefined) return without(`The doctor has failed: ${run.error}`);
+  if (run?.report === undefined) return { items: [], coverage: [{ is: 'pending' }] };
+  const { Checks } = run.report;
   const items = Checks.flatMap((check) => check.Findings.map((finding) => findingItem(check, finding)));
   const omitted = Checks.reduce((sum, { Omitted }) => sum + Omitted, 0);
   const incomplete = Map.groupBy(
@@ -87,15 +86,15 @@ export function doctorTopic({ autopilot }: Readings, examination: Examination | 
     ...(omitted > 0 ? [`The report leaves out ${plural(omitted, 'further finding')}.`] : []),
     ...[...incomplete].map(([reason, checks]) => `Not fully checked: ${checks.map(({ ID }) => ID).join(', ')} (${reason}).`),
   ];
-  return { items: failingFirst(items, ({ status }) => status), knowledge: reasons.map((reason) => ({ is: 'partial', reason })) };
+  return { items: failingFirst(items, ({ status }) => status), coverage: reasons.map((reason) => ({ is: 'partial', reason })) };
 }
 
-function knowledgeOfCalls({ traffic }: Readings): Knowledge[] {
-  const limit: Knowledge = { is: 'partial', reason: 'The servers have reached a limit, so calls may be missing.' };
-  return [knowledgeOf('calls', traffic, traffic.value?.Hidden !== undefined), ...(traffic.value?.Truncated ? [limit] : [])];
+function coverageOfCalls({ traffic }: OverviewData): Coverage[] {
+  const limit: Coverage = { is: 'partial', reason: 'The servers have reached a limit, so calls may be missing.' };
+  return [coverageOf('calls', traffic, traffic.value?.Hidden !== undefined), ...(traffic.value?.Truncated ? [limit] : [])];
 }
 
-function serverItems({ leader, autopilot }: Readings): Item[] {
+function serverItems({ leader, autopilot }: OverviewData): Item[] {
   const href = link('servers');
   if (leader.error) return [{ subject: 'Servers', href, status: 'critical', detail: `No server answers: ${leader.error}` }];
   if (leader.value === '') return [{ subject: 'Servers', href, status: 'critical', detail: 'There is no leader, so writes fail.' }];
@@ -138,7 +137,7 @@ function pairItem({ pair, figures }: TroubledPair, detail: string): Item {
 }
 
 function findingItem({ ID }: DoctorCheck, finding: DoctorFinding): Item {
-  const { route, filter = '' } = placeOf(ID, finding);
+  const { route, filter = '' } = routeOf(ID, finding);
   return {
     subject: finding.Subject.replace(' => ', ' → '),
     href: withParameters(link(...route), { filter }),

@@ -1,11 +1,10 @@
 import { Select } from '../../components/fields.tsx';
 import type { Column } from '../../components/table.tsx';
-import { Notice, Status } from '../../components/values.tsx';
+import { NO_VALUE, Notice, Status } from '../../components/values.tsx';
 import { formatLatency, formatShare, plural } from '../../text/format.ts';
 import { type Measure, type Measures, type Received, troubleIn } from './measure.ts';
 import { periodChoice, SHARE_PERIODS } from './use-measures.ts';
 
-const NONE = <span class="muted">–</span>;
 const UNKNOWN = <span class="muted">unknown</span>;
 
 /** The columns of any row that has received calls. */
@@ -18,7 +17,7 @@ export const RECEIVED_COLUMNS: readonly Column<{ readonly received: Received | u
 
 export function RealShare({ of }: { of: Received | undefined }) {
   if (of === undefined) return UNKNOWN;
-  if (of.share === undefined) return NONE;
+  if (of.share === undefined) return NO_VALUE;
   return (
     <span class="real-share" title={plural(of.calls, 'call')}>
       <span>{formatShare(of.share)}</span>
@@ -30,7 +29,7 @@ export function RealShare({ of }: { of: Received | undefined }) {
 }
 
 export function Success({ of }: { of: Received | undefined }) {
-  if (of?.success === undefined) return NONE;
+  if (of?.success === undefined) return NO_VALUE;
   const trouble = troubleIn(of);
   return (
     <>
@@ -40,7 +39,7 @@ export function Success({ of }: { of: Received | undefined }) {
 }
 
 export function Latency({ ms }: { ms: number | undefined }) {
-  return ms === undefined ? NONE : <>{formatLatency(ms)}</>;
+  return ms === undefined ? NO_VALUE : <>{formatLatency(ms)}</>;
 }
 
 export function Healthy({ members, healthy }: Pick<Measure, 'members' | 'healthy'>) {

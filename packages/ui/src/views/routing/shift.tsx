@@ -2,20 +2,31 @@ import { messageOf } from '@lictor/base';
 import type { CheckServiceNode, ConfigEntry, ConfigEntryKind, DiscoveryChain } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { useDraftGuard } from '../../api/draft.ts';
-import { type LiveAnswer, orElse, useLive } from '../../api/live.ts';
+import { type LiveAnswer, orElse, useLive, useServiceNames } from '../../api/live.ts';
 import { link, setParameters } from '../../api/location.ts';
-import { propose, WriteButton } from '../../components/confirm.tsx';
-import { Conflict } from '../../components/conflict.tsx';
+import { type Proposal, propose, WriteButton } from '../../components/confirm.tsx';
+import { Conflict, Diff } from '../../components/diff.tsx';
 import { Form, Select, TextField } from '../../components/fields.tsx';
 import { Loaded, Loading } from '../../components/loaded.tsx';
 import { Page } from '../../components/page.tsx';
-import { Notice } from '../../components/values.tsx';
+import { Notice, WarningList } from '../../components/values.tsx';
+import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
-import { checkEntries, writableFields } from '../config/entry.ts';
+import { checkEntries, putEntry, writableFields } from '../config/entry.ts';
 import { Basis, PeriodSelect } from './figures.tsx';
 import { groupingsOf } from './groupings.ts';
-import { changesOf, type Entries, findingsOf, presentWeights, rebalance, shiftTargets, SPLITTABLE, type Weights } from './shift-draft.ts';
-import { proposalOf, storedTextOf } from './shift-proposal.tsx';
+import {
+  changesOf,
+  type Entries,
+  type EntryChange,
+  type Finding,
+  findingsOf,
+  presentWeights,
+  rebalance,
+  shiftTargets,
+  SPLITTABLE,
+  type Weights,
+} from './shift-draft.ts';
 import { TargetCard } from './target-card.tsx';
 import { useMeasures } from './use-measures.ts';
 
@@ -189,7 +200,7 @@ function hasMoved(base: Entries, stored: Entries): boolean {
 
 function AddService({ onAdd }: { onAdd: (name: string) => void }) {
   const [name, setName] = useState('');
-  const services = Object.keys(useLive<object>('/v1/catalog/services').value ?? {}).filter((each) => !each.endsWith('-sidecar-proxy'));
+  const services = useServiceNames();
   const add = (): void => {
     onAdd(name);
     setName('');
@@ -202,4 +213,42 @@ function AddService({ onAdd }: { onAdd: (name: string) => void }) {
       </button>
     </>
   );
+}
+
+/** Writes the entries one after the other, each by compare-and-set, and stops at the first that fails. */
+function proposalOf(service: string, changes: readonly EntryChange[], warnings: readonly Finding[]): Proposal {
+  const writes = changes.map(({ before, after }) => ({ kind: after.Kind, ...putEntry(writableFields(after), before.ModifyIndex) }));
+  const run = async (): Promise<void> => {
+    for (const [position, write] of writes.entries()) {
+      await write.run().catch((cause: unknown) => {
+        if (position === 0) throw cause;
+        const done = writes.slice(0, position).map(({ kind }) => kind);
+        throw new Error(`Written: ${done.join(', ')}. The weights have not changed. For the ${write.kind}: ${messageOf(cause)}`, { cause });
+      });
+    }
+  };
+  return {
+    title: `Shift the traffic of ${service}`,
+    verb: 'Shift traffic',
+    command: writes.map(({ command }) => command).join(' &&\n'),
+    run,
+    effect: (
+      <>
+        <WarningList of={warnings.map(({ text }) => text)} />
+        {changes.map(({ before, after }) => (
+          <>
+            <h3>
+              {before.ModifyIndex === 0 ? 'Create' : 'Change'} the {after.Kind}
+            </h3>
+            <Diff before={storedTextOf(before)} after={formatJson(writableFields(after))} />
+          </>
+        ))}
+      </>
+    ),
+  };
+}
+
+/** The text of a stored entry. It is empty for one that does not exist. */
+function storedTextOf(entry: ConfigEntry): string {
+  return entry.ModifyIndex === 0 ? '' : formatJson(writableFields(entry));
 }

@@ -1,4 +1,4 @@
-import { Facts } from '../../components/values.tsx';
+import { Facts, NO_VALUE } from '../../components/values.tsx';
 import { formatWeight } from './chain.ts';
 import { Healthy, Latency, RealShare, Success } from './figures.tsx';
 import { type Measure, targetName } from './measure.ts';
@@ -49,7 +49,7 @@ export function TargetCard({ measure, weight, onType, onSlide }: Props) {
       </div>
       <Facts
         of={{
-          'Stored weight': target.split ? formatWeight(target.split.Weight) : <span class="muted">–</span>,
+          'Stored weight': target.split ? formatWeight(target.split.Weight) : NO_VALUE,
           'Real share': <RealShare of={received} />,
           Success: <Success of={received} />,
           P50: <Latency ms={received?.latencyMs?.P50} />,

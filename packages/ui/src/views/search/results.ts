@@ -3,12 +3,12 @@ import type { ListedService } from '@lictor/protocol/internal';
 import { Box, FileText, Folder, type IconNode, KeyRound, Server } from 'lucide';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { link } from '../../api/location.ts';
-import { askAgent, inDatacenter, RefusalError } from '../../api/request.ts';
+import { fetchAgent, inDatacenter, HttpError } from '../../api/request.ts';
 import { MENU, SETTINGS } from '../../menu.ts';
 import { path } from '../../text/path.ts';
 import { entryLink } from '../kv/keys.ts';
 import { type Index, indexOf, rank } from './rank.ts';
-import { readList } from './read-list.ts';
+import { readList } from '../../api/streams.ts';
 
 const RESULTS_PER_GROUP = 6;
 const MAX_CATALOG_BYTES = 64 * 1024 * 1024;
@@ -130,10 +130,10 @@ async function read<Item>(
   signal: AbortSignal,
 ): Promise<Omit<Listing<Item>, 'target'>> {
   try {
-    const items = await readList<Item>(await askAgent(inDatacenter(target), { signal }), maxBytes);
+    const items = await readList<Item>(await fetchAgent(inDatacenter(target), { signal }), maxBytes);
     return items === undefined ? { gap: 'There are too many.', isTooWide: true } : { index: indexOf(items, nameOf) };
   } catch (error) {
-    const status = error instanceof RefusalError ? error.status : undefined;
+    const status = error instanceof HttpError ? error.status : undefined;
     // With `enable_key_list_policy`, a token that may not list all keys may still list a folder.
     return status === 404 ? {} : { gap: messageOf(error), isTooWide: status === 403 };
   }

@@ -10,7 +10,7 @@ import {
   XYPanZoom,
 } from '@xyflow/system';
 import { parameter, setParameters } from '../../api/location.ts';
-import { formatView, MAX_FITTED_ZOOM, MAX_ZOOM, MIN_ZOOM, parseView, type Sight, viewportShowing } from './viewport.ts';
+import { formatView, MAX_FITTED_ZOOM, MAX_ZOOM, MIN_ZOOM, parseView, type RevealTarget, viewportShowing } from './viewport.ts';
 
 /** Below the first zoom only trouble is legible. From the second on, all edges show their figures. */
 const DETAIL_ZOOMS = { far: 0.6, near: 1.3 };
@@ -116,10 +116,10 @@ export class Camera {
   }
 
   /** Brings the subject into view with the least movement, and its context too when that stays legible. */
-  reveal(sight: Sight): void {
+  reveal(target: RevealTarget): void {
     if (this.#attached === undefined) return;
     const { frame, panZoom } = this.#attached;
-    const viewport = viewportShowing(panZoom.getViewport(), { width: frame.clientWidth, height: frame.clientHeight }, sight);
+    const viewport = viewportShowing(panZoom.getViewport(), { width: frame.clientWidth, height: frame.clientHeight }, target);
     this.#move(viewport, matchMedia('(prefers-reduced-motion)').matches ? 0 : GLIDE_MS);
     if (this.isManual) this.#save(viewport);
   }

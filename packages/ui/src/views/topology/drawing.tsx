@@ -1,16 +1,26 @@
 import { useSignal } from '@preact/signals';
-import { type IconNode, LayoutGrid, Maximize, Minus, Plus } from 'lucide';
+import { LayoutGrid, Maximize, Minus, Plus } from 'lucide';
 import { useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Icon } from '../../components/icon.tsx';
+import { Icon, IconButton } from '../../components/icon.tsx';
+import { toneOf } from '../../components/values.tsx';
 import { closeGroup, deselect, focusOn, hide, selectEdge, selectService, setOpenGroups } from './address.ts';
 import type { Camera } from './camera.ts';
+import { type Condition, ERRORS, type ServiceStatus } from './condition.ts';
 import { useFraming } from './framing.ts';
 import { nextBox } from './layout/place.ts';
-import { Legend } from './legend.tsx';
-import { Links } from './links.tsx';
-import { GroupFrame, Nodes } from './nodes.tsx';
+import { Line, Links } from './links.tsx';
+import { GroupFrame, Nodes, STATUS_ICONS } from './nodes.tsx';
 import type { SceneLink, SceneNode } from './scene.ts';
 import type { View } from './view.ts';
+
+const LEGEND_ROUTE = { path: 'M1 8H25', end: { x: 31, y: 8 }, heading: 1 };
+const LEGEND_LINES: Readonly<Record<string, Pick<Condition, 'line' | 'tone'>>> = {
+  calls: { line: 'calls', tone: 'plain' },
+  errors: { line: 'errors', tone: 'bad' },
+  denials: { line: 'denials', tone: 'bad' },
+  declared: { line: 'declared', tone: 'plain' },
+};
+const LEGEND_STATUSES: readonly ServiceStatus[] = ['passing', 'warning', 'critical', 'failing'];
 
 const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0],
@@ -71,14 +81,9 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
     };
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const id = (event.target as HTMLElement).dataset['node'];
-    const action =
-      event.ctrlKey || event.metaKey || event.altKey
-        ? undefined
-        : actionFor(
-            event.key,
-            scene.nodes.find((node) => node.id === id),
-          );
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const node = scene.nodes.find(({ id }) => id === (event.target as HTMLElement).dataset['node']);
+    const action = actionFor(event.key, node);
     if (action !== undefined) event.preventDefault();
     action?.();
   };
@@ -105,15 +110,7 @@ export function Drawing({ view, camera, found, selected, mayFocus, summary }: Pr
                   {Array.from(layout.frames, ([name, box]) => (
                     <GroupFrame key={name} name={name} box={box} onClose={() => closeGroup(name)} />
                   ))}
-                  <Links
-                    scene={scene}
-                    layout={layout}
-                    camera={camera}
-                    selected={selected}
-                    pointedAt={pointedAt}
-                    onPoint={pointAt}
-                    onSelect={follow}
-                  />
+                  <Links view={view} camera={camera} selected={selected} pointedAt={pointedAt} onPoint={pointAt} onSelect={follow} />
                   <Nodes
                     isFar={camera.detail.value === 'far'}
                     view={view}
@@ -150,10 +147,23 @@ function focusNode(frame: HTMLElement, id: string | undefined): void {
   if (id !== undefined) frame.querySelector<HTMLElement>(`[data-node="${CSS.escape(id)}"]`)?.focus({ preventScroll: true });
 }
 
-function IconButton({ icon, label, onClick }: { icon: IconNode; label: string; onClick: () => void }) {
+function Legend() {
   return (
-    <button type="button" aria-label={label} title={label} onClick={onClick}>
-      <Icon of={icon} />
-    </button>
+    <ul class="topology-legend" aria-label="Legend">
+      {Object.entries(LEGEND_LINES).map(([meaning, condition]) => (
+        <li>
+          <svg width="32" height="16" aria-hidden="true">
+            <Line condition={condition} route={LEGEND_ROUTE} />
+          </svg>
+          {meaning}
+        </li>
+      ))}
+      {LEGEND_STATUSES.map((status) => (
+        <li class={toneOf(status)}>
+          <Icon of={STATUS_ICONS[status]} />
+          {ERRORS[status] ?? status}
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -3,16 +3,39 @@ import { Waypoints } from 'lucide';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { parameter } from '../../api/location.ts';
 import { Empty } from '../../components/empty.tsx';
-import { formatCount, plural } from '../../text/format.ts';
+import { type Column, Table } from '../../components/table.tsx';
+import { Time } from '../../components/values.tsx';
+import { formatCount, formatShare, plural } from '../../text/format.ts';
+import { figureColumns } from '../catalog/health.tsx';
+import { describePair } from '../intentions/pair.ts';
 import { deselect, selectEdge, selectService, setOpenGroups } from './address.ts';
 import type { Camera } from './camera.ts';
 import { Drawing } from './drawing.tsx';
 import { EdgePanel } from './edge-panel.tsx';
-import { EdgeTable } from './edge-table.tsx';
-import type { Mesh, Service } from './mesh.ts';
+import { type Edge, type Mesh, type Service, troubleFirst } from './mesh.ts';
+import { ConditionBadge } from './panel.tsx';
 import { ServicePanel } from './service-panel.tsx';
-import { Narrowings, Toolbar } from './toolbar.tsx';
+import { FilterChips, Toolbar } from './toolbar.tsx';
 import { useView, type View } from './view.ts';
+
+const COLUMNS: readonly Column<Edge>[] = [
+  { name: 'Status', value: ({ condition }) => -condition.rank, cell: ({ condition }) => <ConditionBadge of={condition} /> },
+  ...figureColumns<Edge>(),
+  {
+    name: 'Denied',
+    isNumber: true,
+    value: ({ figures }) => figures?.denied,
+    cell: ({ figures }) => Boolean(figures?.denied) && formatShare(figures!.denied),
+  },
+  { name: 'Protocol', value: ({ calls }) => calls.map(({ Protocol }) => Protocol).join(', ') },
+  { name: 'Last call', value: lastCallOf, cell: (edge) => <Time at={lastCallOf(edge)} /> },
+];
+
+interface EdgeTableProps {
+  readonly edges: readonly Edge[];
+  readonly selected: string | undefined;
+  readonly onSelect: (id: string) => void;
+}
 
 interface Props {
   readonly mesh: Mesh;
@@ -56,7 +79,7 @@ export function Explorer({ mesh, service: ownService, hidden, camera }: Props) {
   return (
     <>
       <Toolbar view={view} onSubmitSearch={selectFirstFound} />
-      <Narrowings mesh={mesh} focus={ownService === undefined ? view.focus : ''} />
+      <FilterChips mesh={mesh} focus={ownService === undefined ? view.focus : ''} />
       {view.isEmpty ? (
         <WithoutEdges hidden={hidden} focus={view.focus} />
       ) : (
@@ -113,4 +136,25 @@ function WithoutEdges({ hidden, focus }: { hidden: Props['hidden']; focus: strin
       An edge appears when a sidecar declares an upstream, or with its first call through the mesh.
     </Empty>
   );
+}
+
+function EdgeTable({ edges, selected, onSelect }: EdgeTableProps) {
+  const rows = useMemo(() => troubleFirst(edges), [edges]);
+  const first: Column<Edge> = {
+    name: 'Edge',
+    value: ({ pair }) => describePair(pair),
+    cell: ({ id, pair }) => (
+      <button type="button" class="topology-row" aria-current={id === selected || undefined} onClick={() => onSelect(id)}>
+        {describePair(pair)}
+      </button>
+    ),
+  };
+  return <Table what="edges" rows={rows} columns={[first, ...COLUMNS]} id={({ id }) => id} hasSearch={false} />;
+}
+
+function lastCallOf({ calls }: Edge): string | undefined {
+  return calls
+    .map(({ LastSeen }) => LastSeen)
+    .sort()
+    .at(-1);
 }

@@ -49,7 +49,7 @@ export function useFraming({ camera, view, boxes, found, selected }: Framed): ()
     address,
     arrangement,
     frames: layout.frames,
-    wish: JSON.stringify([arrangement, selected, [...layout.frames.keys()], search]),
+    request: JSON.stringify([arrangement, selected, [...layout.frames.keys()], search]),
   };
   const last = useRef<typeof now | undefined>(undefined);
   useLayoutEffect(() => {
@@ -57,12 +57,12 @@ export function useFraming({ camera, view, boxes, found, selected }: Framed): ()
     last.current = now;
     // A link or the history has brought another view. The camera's own changes of the address do not count.
     const hasJumped = before?.address !== address && camera.follow(address);
-    if (hasJumped ? camera.isManual : before?.wish === now.wish) return;
+    if (hasJumped ? camera.isManual : before?.request === now.request) return;
     const isNewDrawing = before?.arrangement !== arrangement;
     if (isNewDrawing) showAll();
     const opened = [...layout.frames].flatMap(([name, frame]) => (isNewDrawing || before.frames.has(name) ? [] : frame));
     if (!showSubject(opened) && !camera.isManual) showAll();
-  }, [now.wish, address]);
+  }, [now.request, address]);
 
   useEffect(() => {
     const refit = (): void => void (camera.isManual || selected !== undefined || showAll());

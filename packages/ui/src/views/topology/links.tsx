@@ -3,9 +3,9 @@ import { useMemo } from 'preact/hooks';
 import { formatRate, plural } from '../../text/format.ts';
 import type { Camera } from './camera.ts';
 import { type Condition, labelOf } from './condition.ts';
-import type { Placement } from './layout/place.ts';
 import { placeLabels, type Route, routeOf } from './layout/route.ts';
-import type { SceneLink, Scene } from './scene.ts';
+import type { SceneLink } from './scene.ts';
+import type { View } from './view.ts';
 
 /** With more links, those without trouble are hairlines until one of their services is pointed at. The table names them all. */
 const MAX_FULL_LINKS = 200;
@@ -13,8 +13,7 @@ const MAX_FULL_LINKS = 200;
 const MAX_LABELLED_LINKS = 16;
 
 interface Props {
-  readonly scene: Scene;
-  readonly layout: Placement;
+  readonly view: View;
   readonly camera: Camera;
   readonly selected: string | undefined;
   /** The id of the node or link under the pointer, or with the keyboard's focus. */
@@ -27,7 +26,8 @@ type Routed = Props & { readonly routeFor: (link: SceneLink) => Route };
 
 /** The lines between the nodes. What the pointer highlights is a second layer, so that pointing does not render all lines again. */
 export function Links(props: Props) {
-  const { scene, layout, onPoint, onSelect } = props;
+  const { view, onPoint, onSelect } = props;
+  const { scene, layout } = view;
   const routeFor = useMemo(() => {
     const routes = new Map<string, Route>();
     return ({ id, from, to }: SceneLink): Route => {
@@ -68,7 +68,8 @@ export function Links(props: Props) {
 }
 
 /** Draws the links of what is pointed at or selected once more, and the labels: theirs, or else those of trouble. */
-function Highlight({ scene: { links }, camera, selected, pointedAt, routeFor, onSelect }: Routed) {
+function Highlight({ view, camera, selected, pointedAt, routeFor, onSelect }: Routed) {
+  const { links } = view.scene;
   const subjects = [pointedAt.value, selected];
   const active = links.filter(({ id, from, to }) => subjects.includes(id) || subjects.includes(from) || subjects.includes(to));
   const detail = camera.detail.value;

@@ -1,7 +1,7 @@
 import { X } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
-import { Icon } from '../../components/icon.tsx';
+import { IconButton } from '../../components/icon.tsx';
 import { Facts } from '../../components/values.tsx';
 import { formatLatency, formatRate, formatShare } from '../../text/format.ts';
 import type { Figures } from '../traffic/figures.ts';
@@ -16,9 +16,7 @@ export function Panel({ title, onClose, children }: { title: string; onClose: ()
     <section class="topology-panel" ref={panel} tabIndex={-1} aria-labelledby={id} onKeyDown={({ key }) => key === 'Escape' && onClose()}>
       <header>
         <h2 id={id}>{title}</h2>
-        <button type="button" aria-label="Close" title="Close" onClick={onClose}>
-          <Icon of={X} />
-        </button>
+        <IconButton icon={X} label="Close" onClick={onClose} />
       </header>
       {children}
     </section>

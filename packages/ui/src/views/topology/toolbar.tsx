@@ -38,7 +38,7 @@ export function Toolbar({ view, onSubmitSearch }: { view: View; onSubmitSearch: 
 }
 
 /** The focus and the hidden services, each as a button that undoes it. */
-export function Narrowings({ mesh, focus }: { mesh: Mesh; focus: string }) {
+export function FilterChips({ mesh, focus }: { mesh: Mesh; focus: string }) {
   const hidden = hiddenServices();
   if (focus === '' && hidden.length === 0) return null;
   const nameOf = (id: string): string => mesh.services.get(id)?.name ?? id;

@@ -4,8 +4,8 @@ import { choice, datacenter, parameter } from '../../api/location.ts';
 import { FILTERS, hiddenServices, HOPS, listParameter } from './address.ts';
 import { isTroubled } from './condition.ts';
 import { type GroupCriterion, GROUPINGS, groupServices, suggestGrouping } from './groups.ts';
-import type { KeptGrid } from './layout/extend.ts';
-import { GridMemory } from './layout/memory.ts';
+import type { StoredGrid } from './layout/extend.ts';
+import { GridCache } from './layout/grid-cache.ts';
 import { place, type Placement } from './layout/place.ts';
 import { type Edge, edgesAround, type Mesh, type Service } from './mesh.ts';
 import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
@@ -27,7 +27,7 @@ export interface View {
   readonly arrangeAgain: () => void;
 }
 
-const memory = new GridMemory(sessionStorage);
+const gridCache = new GridCache(sessionStorage);
 
 /** Hiding and filtering come after the layout, so that they move nothing. */
 export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
@@ -47,20 +47,20 @@ export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
     [scope, grouping[0], parameter('open')],
   );
   const name = JSON.stringify([datacenter.value, focus, hops, grouping[0]]);
-  const grids = useMemo(() => memory.gridsOf(name, partsOf(scope.services, scope.edges, groups)), [name, groups, round]);
+  const grids = useMemo(() => gridCache.gridsOf(name, partsOf(scope.services, scope.edges, groups)), [name, groups, round]);
   const shown = useMemo(() => {
     const { services, edges } = narrow(scope.services, scope.edges, new Set(hiddenServices()), filter);
     return { services, edges, scene: buildScene(services, edges, groups) };
   }, [groups, filter, parameter('hide')]);
   const arrangeAgain = (): void => {
-    memory.forget();
+    gridCache.forget();
     setRound(round + 1);
   };
   const arrangement = `${name} ${round} ${grids.get('')?.arranged}`;
   return { focus, isEmpty: scope.edges.length === 0, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
 }
 
-function useLayout(grids: ReadonlyMap<string, KeptGrid>): Placement {
+function useLayout(grids: ReadonlyMap<string, StoredGrid>): Placement {
   const last = useRef<{ grids: typeof grids; layout: Placement } | undefined>(undefined);
   const before = last.current?.grids;
   if (before?.size !== grids.size || [...grids].some(([name, grid]) => before.get(name) !== grid))

@@ -18,14 +18,18 @@ export function parseView(view: string): Viewport | undefined {
 }
 
 /** What must come into view, what should if it fits too, and the drawing that both are part of. */
-export interface Sight {
+export interface RevealTarget {
   readonly subject: Rect;
   readonly context?: Rect;
   readonly whole?: Rect;
 }
 
 /** Returns the viewport nearest to the current one that shows the whole subject, legibly if it can. */
-export function viewportShowing(current: Viewport, frame: Dimensions, { subject, context = subject, whole = context }: Sight): Viewport {
+export function viewportShowing(
+  current: Viewport,
+  frame: Dimensions,
+  { subject, context = subject, whole = context }: RevealTarget,
+): Viewport {
   const fitting = ({ width, height }: Rect): number => Math.min((frame.width - 2 * MARGIN) / width, (frame.height - 2 * MARGIN) / height);
   const wanted = Math.max(current.zoom, LEGIBLE_ZOOM);
   const shown = fitting(context) >= wanted ? context : subject;

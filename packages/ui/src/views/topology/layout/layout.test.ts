@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { arrange, type PlainGraph, type Grid } from './arrange.ts';
 import { extend } from './extend.ts';
-import { GridMemory } from './memory.ts';
+import { GridCache } from './grid-cache.ts';
 import { boundsOf, nextBox, place } from './place.ts';
 import { placeLabels, routeOf } from './route.ts';
 
@@ -79,25 +79,25 @@ describe('extend', () => {
   });
 });
 
-describe('GridMemory', () => {
+describe('GridCache', () => {
   const [small, larger] = [graphOf('web>api'), graphOf('web>api', 'edge>web')].map((graph) => new Map([['', graph]]));
 
   it('gives the same grid after a reload, until it is told to forget', () => {
     let text: string | null = null;
     const store = { getItem: () => text, setItem: (_: string, value: string) => void (text = value) };
-    const memory = new GridMemory(store);
+    const memory = new GridCache(store);
     memory.gridsOf('mesh', small!);
     const grown = memory.gridsOf('mesh', larger!);
-    expect(new GridMemory(store).gridsOf('mesh', larger!)).toEqual(grown);
+    expect(new GridCache(store).gridsOf('mesh', larger!)).toEqual(grown);
     memory.forget();
-    expect(new GridMemory(store).gridsOf('mesh', larger!)).not.toEqual(grown);
+    expect(new GridCache(store).gridsOf('mesh', larger!)).not.toEqual(grown);
   });
 
   it('works with a full storage', () => {
     const setItem = (): never => {
       throw new Error('QuotaExceededError');
     };
-    expect(new GridMemory({ getItem: () => null, setItem }).gridsOf('mesh', small!).get('')?.cells).toHaveLength(2);
+    expect(new GridCache({ getItem: () => null, setItem }).gridsOf('mesh', small!).get('')?.cells).toHaveLength(2);
   });
 });
 

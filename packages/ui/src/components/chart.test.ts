@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { timeTicks, valueTicks } from './chart-axes.ts';
+import { timeTicks, valueTicks } from './chart.tsx';
 
 it.each([
   [0, [0, 1]],

@@ -16,6 +16,22 @@ export async function* readEvents(body: ReadableStream<Uint8Array>, onChunk: () 
   }
 }
 
+/** Reads a JSON list, or stops the download and returns undefined when it is longer than `maxBytes`. */
+export async function readList<Item>(response: Response, maxBytes: number): Promise<Item[] | undefined> {
+  const reader = response.body!.getReader();
+  const decoder = new TextDecoder();
+  let [text, bytes] = ['', 0];
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    bytes += chunk.value.length;
+    if (bytes > maxBytes) {
+      await reader.cancel();
+      return undefined;
+    }
+    text += decoder.decode(chunk.value, { stream: true });
+  }
+  return (JSON.parse(text) as Item[] | null) ?? [];
+}
+
 /**
  * Parses an event, and turns large flags of a key into text. They have 64 bits, so a number would round them, and a write would then store
  * the rounded value.
