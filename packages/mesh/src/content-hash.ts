@@ -8,7 +8,7 @@ export function contentHash(value: unknown): number {
 }
 
 /** Serialises to JSON with sorted keys. */
-export function stableStringify(value: unknown): string {
+function stableStringify(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) => {
     if (!isObject(member)) return member;
     const sorted = Object.create(null) as Record<string, unknown>;

@@ -1,4 +1,7 @@
 // A release has exported these names, so they go on working. New code does not use them.
+import { type CheckDefinition, LictorError } from '@lictor/protocol/internal';
+import { isValidCheckStatus, validateCheck } from './service/check.ts';
+
 export {
   /** @deprecated Only Lictor's own packages need this. */
   type AclAccess,
@@ -80,16 +83,12 @@ export {
   translateLegacyRules,
   /** @deprecated Only Lictor's own packages need this. */
   unobserved,
-} from './acl/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   canonicalisePath,
   /** @deprecated Only Lictor's own packages need this. */
   type CanonicalPath,
   /** @deprecated Only Lictor's own packages need this. */
   spellRulePath,
-} from './canonical-request/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   type AclRequirement,
   /** @deprecated Only Lictor's own packages need this. */
@@ -130,8 +129,6 @@ export {
   upstreamKey,
   /** @deprecated Only Lictor's own packages need this. */
   usesHttp2,
-} from './config-entry/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   compileRouteMatch,
   /** @deprecated Only Lictor's own packages need this. */
@@ -140,8 +137,6 @@ export {
   protocolOf,
   /** @deprecated Only Lictor's own packages need this. */
   wantsGateway,
-} from './discovery-chain/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   apiGatewayConfig,
   /** @deprecated Only Lictor's own packages need this. */
@@ -168,8 +163,6 @@ export {
   reconcileGateways,
   /** @deprecated Only Lictor's own packages need this. */
   withoutPort,
-} from './edge/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   DEFAULT_BACK_OFF_MS,
   /** @deprecated Only Lictor's own packages need this. */
@@ -198,8 +191,6 @@ export {
   validateExtensions,
   /** @deprecated Only Lictor's own packages need this. */
   type WrittenExtension,
-} from './envoy-extension/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   agentCheckFilterType,
   /** @deprecated Only Lictor's own packages need this. */
@@ -209,7 +200,7 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   at,
   /** @deprecated Only Lictor's own packages need this. */
-  catalogServicesFilterType,
+  serviceInstanceFilterType as catalogServicesFilterType,
   /** @deprecated Only Lictor's own packages need this. */
   checkServiceNodeFilterType,
   /** @deprecated Only Lictor's own packages need this. */
@@ -238,9 +229,6 @@ export {
   serviceDefaultsFilterType,
   /** @deprecated Only Lictor's own packages need this. */
   serviceInstanceFilterType,
-} from './filter/index.ts';
-export * as goHash from './go-hash.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   AuditLog,
   /** @deprecated Only Lictor's own packages need this. */
@@ -323,8 +311,6 @@ export {
   upsertSource,
   /** @deprecated Only Lictor's own packages need this. */
   usesAudit,
-} from './intention/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   edgeKey,
   /** @deprecated Only Lictor's own packages need this. */
@@ -343,12 +329,8 @@ export {
   TrafficMeter,
   /** @deprecated Only Lictor's own packages need this. */
   validateTrafficReport,
-} from './observed-traffic/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   joinProblems,
-} from './problems.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   type CallLimits,
   /** @deprecated Only Lictor's own packages need this. */
@@ -371,12 +353,8 @@ export {
   type UpstreamSettings,
   /** @deprecated Only Lictor's own packages need this. */
   type Warn,
-} from './proxy-settings/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   regexSize,
-} from './regex-size.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   compileRegex,
   /** @deprecated Only Lictor's own packages need this. */
@@ -385,8 +363,6 @@ export {
   MAX_PATTERN_SIZE,
   /** @deprecated Only Lictor's own packages need this. */
   type Regex,
-} from './regex.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   allocateSidecarPort,
   /** @deprecated Only Lictor's own packages need this. */
@@ -446,8 +422,6 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   validateCheck,
   /** @deprecated Only Lictor's own packages need this. */
-  validateCheckDefinition,
-  /** @deprecated Only Lictor's own packages need this. */
   validateNodeMeta,
   /** @deprecated Only Lictor's own packages need this. */
   validateServiceMeta,
@@ -457,4 +431,17 @@ export {
   validateUpstream,
   /** @deprecated Only Lictor's own packages need this. */
   validateWeights,
-} from './service/index.ts';
+} from './internal.ts';
+export * as goHash from './go-hash.ts';
+
+/**
+ * Validates a check definition in the order and with the messages of PUT /v1/agent/check/register.
+ * @throws LictorError `invalid-argument`
+ * @deprecated Only Lictor's own packages have needed this.
+ */
+export function validateCheckDefinition(check: CheckDefinition): void {
+  if (check.Name === '') throw new LictorError('invalid-argument', 'Missing check name');
+  if (check.Status !== '' && !isValidCheckStatus(check.Status)) throw new LictorError('invalid-argument', 'Bad check status');
+  const problem = validateCheck(check);
+  if (problem !== undefined) throw new LictorError('invalid-argument', `Invalid check: ${problem}`);
+}

@@ -1,4 +1,4 @@
-import type { AclAccess, AclResource } from '@lictor/protocol/internal';
+import type { AclAccess, AclResource, HiddenShare } from '@lictor/protocol/internal';
 
 export type { AclAccess, AclResource };
 
@@ -35,3 +35,19 @@ export const allowAll: Authorizer = {
   allowsPrefix: () => true,
   allowsAny: () => true,
 };
+
+/**
+ * Returns how much of a list a token's rules hide when each item needs this permission, or undefined when they hide nothing. The result
+ * depends only on the rules and never on the items, so even a caller without a token learns nothing about what exists.
+ * @param name the one name to which the list is limited, or empty
+ */
+export function hiddenShare(authorizer: Authorizer, resource: AclResource, access: AclAccess, name = ''): HiddenShare | undefined {
+  if (name !== '') return authorizer.allows(resource, name, access) ? undefined : 'all';
+  if (unobserved(authorizer).allowsPrefix(resource, '', access)) return undefined;
+  return authorizer.allowsAny(resource, access) ? 'some' : 'all';
+}
+
+/** The share that is hidden when each item needs several permissions. */
+export function largestShare(...shares: readonly (HiddenShare | undefined)[]): HiddenShare | undefined {
+  return shares.includes('all') ? 'all' : shares.find((share) => share !== undefined);
+}

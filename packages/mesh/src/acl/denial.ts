@@ -11,13 +11,15 @@ import {
 import type { Authorizer } from './authorizer.ts';
 import { hasNames } from './rule.ts';
 
-// Clients match the texts of this file, so they are Consul's.
+// Clients match these texts, so they are Consul's.
 const NOT_FOUND = 'ACL not found';
 const NOT_BOOTSTRAPPED = `ACL system must be bootstrapped before making any requests that require authorization: ${NOT_FOUND}`;
 const ANONYMOUS_NOTE = '. The anonymous token is used implicitly when a request does not specify a token.';
 const BELOW = ' and all names that begin with it';
 const DENIAL =
   /^Permission denied: (?:anonymous token|token with AccessorID '([^']*)') lacks permission '(\w+):(\w+)'(?: on ("(?:[ !#-[\]-\uffff]|\\["\\bfnrt]|\\u[\da-f]{4})*"))?( and all names that begin with it)?/;
+
+const OUTAGE = 'Permission denied: the servers that know the token cannot be reached, and acl.down_policy is "deny"';
 
 /** A token and the permission that it lacks. */
 export interface Denial extends RequiredAccess {
@@ -77,4 +79,17 @@ export function parseDenial(message: string): Denial | undefined {
   const access = ACL_ACCESSES.find((each) => each === accessText);
   if (resource === undefined || access === undefined || (quoted === undefined && hasNames(resource))) return undefined;
   return { accessorId, resource, access, segment: JSON.parse(quoted ?? '""') as string, isPrefix: below !== undefined };
+}
+
+/**
+ * The denial that `acl.down_policy` gives during an outage. It has the code of every other denial, so that all checks refuse, but it does
+ * not mean that the token is invalid.
+ */
+export function aclOutage(): LictorError {
+  return new LictorError('permission-denied', OUTAGE);
+}
+
+/** Recognises `aclOutage` by its message, because an RPC from a server of any release carries only an error's code and message. */
+export function isAclOutage(error: unknown): boolean {
+  return error instanceof LictorError && error.code === 'permission-denied' && error.message === OUTAGE;
 }

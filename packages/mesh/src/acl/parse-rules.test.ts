@@ -2,11 +2,10 @@ import { ACL_RESOURCES } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDenial, permissionDenied, permissionDeniedById } from './denial.ts';
-import { parsePolicy, parseRules } from './parse-rules.ts';
+import { parsePolicy, parseRules, translateLegacyRules } from './parse-rules.ts';
 import { Permissions } from './permissions.ts';
 import { formatRule } from './rule.ts';
 import { globalRules, POLICY_TEMPLATES, renderTemplate } from './templates.ts';
-import { translateLegacyRules } from './translate-rules.ts';
 
 describe('rules', () => {
   it.each([

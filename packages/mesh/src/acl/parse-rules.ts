@@ -1,13 +1,13 @@
 import {
   ACL_RESOURCES,
   closestTo,
-  InputError,
   type HclDocument,
+  InputError,
   type InputPlace,
   parseTolerantInput,
   RepeatedValues,
 } from '@lictor/protocol/internal';
-import { ACL_LEVELS, type AclLevel, hasNames, type PolicyRule } from './rule.ts';
+import { ACL_LEVELS, type AclLevel, formatRule, hasNames, type PolicyRule } from './rule.ts';
 
 type Path = readonly (string | number)[];
 type Kind = Pick<PolicyRule, 'resource' | 'isPrefix'>;
@@ -45,6 +45,16 @@ export function parseRules(text: string, file?: string): readonly PolicyRule[] {
 /** Like `parseRules`, and also tells what was skipped. @throws InputError with line and column */
 export function parsePolicy(text: string, file = 'Rules'): ParsedPolicy {
   return new PolicyReader(text, file).read();
+}
+
+/**
+ * Rewrites rules from before Consul 1.4, in which every name was a prefix, in today's syntax.
+ * @throws InputError with line and column
+ */
+export function translateLegacyRules(text: string, file?: string): string {
+  return parseRules(text, file)
+    .map((rule) => `${formatRule({ ...rule, isPrefix: hasNames(rule.resource) })}\n`)
+    .join('');
 }
 
 class PolicyReader {

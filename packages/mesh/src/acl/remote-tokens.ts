@@ -10,8 +10,7 @@ import {
   type Subscription,
 } from '@lictor/protocol/internal';
 import { LRUCache } from 'lru-cache';
-import { tokenNotFound } from './denial.ts';
-import { aclOutage } from './outage.ts';
+import { aclOutage, tokenNotFound } from './denial.ts';
 import { globalRules } from './templates.ts';
 
 export interface RemoteTokensConfig extends Pick<AclSettings, 'downPolicy' | 'tokenTtlMs'> {

@@ -74,21 +74,9 @@ function join(segments: readonly string[], isDirectory: boolean): string {
 }
 
 function findReadings(path: string, segments: readonly string[], isDirectory: boolean): string[] {
-  const readings = new Set([path]);
   const bare = segments.map((segment) => segment.replace(/;.*$/, ''));
-  readings.add(
-    join(
-      bare.filter((segment) => segment !== ''),
-      isDirectory,
-    ),
-  );
-  readings.add(
-    join(
-      bare.map((segment) => segment.replace(/\.+$/, '')).filter((segment) => segment !== ''),
-      isDirectory,
-    ),
-  );
-  return [...readings];
+  const undotted = bare.map((segment) => segment.replace(/\.+$/, ''));
+  return [...new Set([path, join(bare.filter(Boolean), isDirectory), join(undotted.filter(Boolean), isDirectory)])];
 }
 
 /** Decodes one segment to bytes, or returns why it is invalid. */

@@ -1,6 +1,6 @@
 import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { allowAll, type Authorizer } from '../acl/index.ts';
+import { allowAll, type Authorizer } from '../acl/authorizer.ts';
 import { configEntryAcl, isAuthorised } from './acl.ts';
 
 function authorizer(...grants: readonly string[]): Authorizer {

@@ -1,5 +1,5 @@
 import type { ConfigEntryKind } from '@lictor/protocol/internal';
-import { type AclAccess, type AclResource, type Authorizer, unobserved } from '../acl/index.ts';
+import { type AclAccess, type AclResource, type Authorizer, unobserved } from '../acl/authorizer.ts';
 
 /** One permission. Without `segment`, access to any name suffices. */
 export interface AclRequirement {
@@ -47,7 +47,7 @@ export function configEntryAcl(kind: ConfigEntryKind, name: string): ConfigEntry
     case 'file-system-certificate':
       return { read: [need('mesh', '', 'read')], write: MESH_WRITE };
     default:
-      return unknownKind(kind);
+      throw new TypeError(`no ACL rule for config entry kind ${String(kind satisfies never)}`);
   }
 }
 
@@ -64,8 +64,4 @@ function satisfies(authorizer: Authorizer, { resource, segment, access }: AclReq
 
 function need(resource: AclResource, segment: string, access: AclAccess): AclRequirement {
   return { resource, segment, access };
-}
-
-function unknownKind(kind: never): never {
-  throw new TypeError(`no ACL rule for config entry kind ${String(kind)}`);
 }

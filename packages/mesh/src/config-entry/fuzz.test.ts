@@ -1,8 +1,9 @@
 import { CONFIG_ENTRY_KINDS, decode, LictorError, serviceDefinition } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { evaluateIntention, intentionsOfEntry } from '../intention/index.ts';
-import { normaliseService } from '../service/index.ts';
+import { intentionsOfEntry } from '../intention/entry.ts';
+import { evaluateIntention } from '../intention/evaluate.ts';
+import { normaliseService } from '../service/normalise.ts';
 import { mergeServiceConfig } from './merge.ts';
 import { encodeConfigEntry, isReadableConfigEntry, parseConfigEntry } from './parse.ts';
 import { resolveServiceConfig } from './resolve.ts';

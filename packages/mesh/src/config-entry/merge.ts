@@ -14,7 +14,6 @@ import { upstreamKey } from './kinds/upstream-config.ts';
 export function mergeServiceConfig(service: NodeService, resolved: ResolvedServiceConfig): NodeService {
   const { Proxy: own } = service;
   const mode = own.Mode === '' ? resolved.mode : own.Mode;
-  const hasExtensions = (resolved.envoyExtensions?.length ?? 0) > 0;
   const { EnvoyExtensions: _replaced, ...rest } = own;
   const config = mergeMaps(own.Config, resolved.proxyConfig);
   const merged: ConnectProxyConfig = {
@@ -25,7 +24,7 @@ export function mergeServiceConfig(service: NodeService, resolved: ResolvedServi
       Paths: own.Expose.Paths.length > 0 ? own.Expose.Paths : [...resolved.expose.Paths],
     },
     ...mergeAccessLogs(own.AccessLogs, resolved.accessLogs),
-    ...(hasExtensions && resolved.envoyExtensions !== undefined && { EnvoyExtensions: resolved.envoyExtensions }),
+    ...(resolved.envoyExtensions?.length && { EnvoyExtensions: resolved.envoyExtensions }),
     MeshGateway: own.MeshGateway.Mode === '' ? { ...resolved.meshGateway } : own.MeshGateway,
     Mode: mode,
     TransparentProxy: {
@@ -42,7 +41,7 @@ function mergeAccessLogs(
   own: ConnectProxyConfig['AccessLogs'],
   central: ResolvedServiceConfig['accessLogs'],
 ): { readonly AccessLogs?: NonNullable<ConnectProxyConfig['AccessLogs']> } {
-  if (own === undefined) return central === undefined || isZero(central) ? {} : { AccessLogs: central };
+  if (own === undefined) return central === undefined || Object.values(central).every(isEmpty) ? {} : { AccessLogs: central };
   if (central === undefined) return { AccessLogs: own };
   return {
     AccessLogs: {
@@ -108,23 +107,13 @@ function mergeMaps(own: Readonly<Record<string, unknown>> | null, below: Readonl
   const out = Object.assign(Object.create(null) as Record<string, unknown>, below);
   for (const [key, value] of Object.entries(own ?? {})) {
     const lower = out[key];
-    if (isMap(value) && isMap(lower)) out[key] = mergeMaps(value, lower);
+    if (isObject(value) && isObject(lower)) out[key] = mergeMaps(value, lower);
     else if (!isEmpty(value) || lower === undefined) out[key] = value;
   }
   return out;
 }
 
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return isObject(value);
-}
-
 /** Whether a value is a zero value of Go, which does not override central configuration. */
 function isEmpty(value: unknown): boolean {
-  return (
-    value === undefined || value === null || value === '' || value === 0 || value === false || (Array.isArray(value) && value.length === 0)
-  );
-}
-
-function isZero(value: object): boolean {
-  return Object.values(value).every(isEmpty);
+  return Array.isArray(value) ? value.length === 0 : !value;
 }

@@ -1,6 +1,6 @@
 import { type ConfigEntry, decode, type NodeService, serviceDefinition } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { normaliseService } from '../service/index.ts';
+import { normaliseService } from '../service/normalise.ts';
 import { mergeServiceConfig } from './merge.ts';
 import { parseConfigEntry } from './parse.ts';
 import { type ResolveInput, resolveServiceConfig } from './resolve.ts';

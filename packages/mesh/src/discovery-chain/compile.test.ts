@@ -1,6 +1,6 @@
 import { chainOverrides, decode, type DiscoveryChain, isSameName } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '../config-entry/index.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
 import { compileChain } from './compile.ts';
 
 type Fields = Record<string, unknown>;

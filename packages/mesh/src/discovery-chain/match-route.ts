@@ -1,5 +1,5 @@
 import type { RouteMatch, RouteValueMatch } from '@lictor/protocol/internal';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
+import type { CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { compileRegex } from '../regex.ts';
 
 type Condition = (request: CanonicalRequest) => boolean;

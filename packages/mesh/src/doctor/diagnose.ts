@@ -1,16 +1,10 @@
 import type { DoctorReport } from '@lictor/protocol/internal';
+import { checkClocks, checkGossip, checkMemory, checkSync, checkVersions } from './checks/agents.ts';
 import { checkCertificates } from './checks/certificates.ts';
-import { checkClocks } from './checks/clocks.ts';
 import { checkDisks } from './checks/disks.ts';
-import { checkEntries } from './checks/entries.ts';
-import { checkGossip } from './checks/gossip.ts';
-import { checkMemory } from './checks/memory.ts';
 import { checkQuorum } from './checks/quorum.ts';
-import { checkSidecars } from './checks/sidecars.ts';
+import { checkEntries, checkSidecars, checkUpstreams } from './checks/services.ts';
 import { checkSnapshots } from './checks/snapshots.ts';
-import { checkSync } from './checks/sync.ts';
-import { checkUpstreams } from './checks/upstreams.ts';
-import { checkVersions } from './checks/versions.ts';
 import { type Check, Examination } from './examination.ts';
 import type { Facts } from './facts.ts';
 

@@ -47,9 +47,9 @@ export class Examination {
   readAnswers(fact: Fact<AgentSurvey>, isRelevant: (node: string) => boolean = () => true): readonly SurveyAnswer[] {
     const survey = this.read(fact);
     if (survey === undefined) return [];
-    const [earlier, mute] = [survey.earlier.filter(isRelevant), [...survey.silent, ...survey.unknown].filter(isRelevant)];
+    const [earlier, unanswered] = [survey.earlier.filter(isRelevant), [...survey.silent, ...survey.unknown].filter(isRelevant)];
     if (earlier.length > 0) this.leaveUnchecked(`agents of an earlier version report nothing about themselves: ${listOf(earlier)}`);
-    if (mute.length > 0) this.leaveUnchecked(`no answer from ${listOf(mute)}`);
+    if (unanswered.length > 0) this.leaveUnchecked(`no answer from ${listOf(unanswered)}`);
     return survey.answers.filter(({ node }) => isRelevant(node));
   }
 

@@ -1,4 +1,5 @@
-import { runToEnd } from '@lictor/base';
+import { X509Certificate } from 'node:crypto';
+import { memoised, runToEnd } from '@lictor/base';
 import {
   type ConfigEntry,
   type EdgeCertificate,
@@ -11,14 +12,23 @@ import type { ApiGateway } from '../config-entry/kinds/api-gateway.ts';
 import { isServerName } from '../config-entry/kinds/tls-parameters.ts';
 import { backendUpstreamsOf, upstreamNameOf } from './backends.ts';
 import { bindRoutes, type BoundGateway, type BoundListener, isConflicted, routesAt } from './binding.ts';
-import { LEAF, listenerCertificates } from './certificates.ts';
 import { type Condition, isFailure } from './conditions.ts';
-import { decodeApiGateway, type EdgeEntries } from './entries.ts';
-import { admittedHostnames, completeDomains, createClaims, withoutPort } from './hosts.ts';
+import { decodeApiGateway, decodeCertificate, type EdgeEntries } from './entries.ts';
+import { admittedHostnames, completeDomains, createClaims, createHostTable, withoutPort } from './hosts.ts';
 import { inOrderOfRank, withRedirectPort } from './http-rules.ts';
 import { type GatewayRoute, listRoutes } from './routes.ts';
-import { byServerName } from './server-names.ts';
 import { sdsSourceOf, tlsParametersOf } from './settings.ts';
+
+type NamedListener = NonNullable<EdgeListener['ByServerName']>[number];
+
+const LEAF: EdgeCertificate = { Name: '', ServerNames: [], Source: { Kind: 'leaf' } };
+
+/** A certificate in a file gets no server names here: only the gateway can read the file, so it selects among such certificates itself. */
+const certificateOf = memoised((entry: ConfigEntry): EdgeCertificate => {
+  const { Name, Certificate, PrivateKey } = decodeCertificate(entry);
+  const Kind = entry.Kind === 'inline-certificate' ? 'inline' : 'file';
+  return { Name, ServerNames: Kind === 'inline' ? serverNamesIn(Certificate) : [], Source: { Kind, Certificate, PrivateKey } };
+});
 
 /** With `true` under this key of its meta, an api-gateway lets its own service read what it serves, keys included, without `mesh:read`. */
 export const READABLE_BY_GATEWAY = 'readable-by-gateway';
@@ -130,4 +140,52 @@ function virtualHostsOf({ Port, Hostname, routes }: ListenerGroup, scheme: strin
     Rules: inOrderOfRank(own.flatMap(({ rules }) => rules)).map((rule) => withRedirectPort(rule, Port, scheme)),
   }));
   return completeDomains(hosts, Port);
+}
+
+/**
+ * Assigns server names to a listener's certificates. As in Consul, a single certificate serves every client. With several, each serves the
+ * names that no other has, and the files or else the gateway's leaf serve the rest.
+ */
+function listenerCertificates(entries: readonly ConfigEntry[]): readonly EdgeCertificate[] {
+  const all = [...new Set(entries)].map(certificateOf);
+  if (all.length <= 1) return all.map((certificate) => ({ ...certificate, ServerNames: [] }));
+  const owners = Map.groupBy(
+    all.flatMap(({ ServerNames }) => ServerNames),
+    (name) => name,
+  );
+  const named = all
+    .map((certificate) => ({ ...certificate, ServerNames: certificate.ServerNames.filter((name) => owners.get(name)?.length === 1) }))
+    .filter(({ ServerNames }) => ServerNames.length > 0);
+  const files = all.filter(({ Source }) => Source.Kind === 'file');
+  return [...named, ...(files.length > 0 ? files : [LEAF])];
+}
+
+function serverNamesIn(pem: string): readonly string[] {
+  const { subject, subjectAltName = '' } = new X509Certificate(pem);
+  // Node escapes the commas inside of a name, and has no `subject` for a certificate with an empty one.
+  const fields = [subject, ...subjectAltName.split(', ')].join('\n');
+  return [...new Set(fields.toLowerCase().match(/(?<=^cn=|^dns:).+$/gm))].filter(isServerName);
+}
+
+/** Joins the listeners of a port among which the TLS server name chooses. Each serves only the hosts that would choose it too. */
+function byServerName(Port: number, listeners: readonly NamedListener[]): EdgeListener {
+  const names = listeners.map(({ ServerName }) => ServerName);
+  const ownerOf = createHostTable(names.map((name) => [name, name] as const));
+  const hostsOf = ({ ServerName, VirtualHosts }: NamedListener): readonly EdgeVirtualHost[] => {
+    const own = VirtualHosts.filter(({ Name }) => ownerOf(withoutPort(Name)) === ServerName);
+    const narrower = ServerName.startsWith('*') ? names.filter((name) => name.endsWith(ServerName.slice(1))) : [];
+    const others = [...narrower, '*'].map((name) => ({ ...emptyHost(name), IsMisdirected: true }));
+    return completeDomains([...own, emptyHost(ServerName), ...others], Port);
+  };
+  const ByServerName = listeners.map((listener) => ({
+    ...listener,
+    // The server name has chosen the listener already, so a proxy chooses among its certificates by the names in them.
+    Certificates: listener.Certificates.map((certificate) => ({ ...certificate, ServerNames: [] })),
+    VirtualHosts: listener.Protocol === 'tcp' ? [] : hostsOf(listener),
+  }));
+  return { Port, Protocol: 'tcp', TLS: tlsParametersOf([]), Certificates: [], Service: '', VirtualHosts: [], ByServerName };
+}
+
+function emptyHost(Name: string): EdgeVirtualHost {
+  return { Name, Domains: [Name], Rules: [] };
 }

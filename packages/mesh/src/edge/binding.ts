@@ -2,7 +2,7 @@ import { mapInSteps, type Steps } from '@lictor/base';
 import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import { type ApiGateway, listenerKey } from '../config-entry/kinds/api-gateway.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
-import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
+import type { ConfigEntryLookup } from '../discovery-chain/entries.ts';
 import { quote } from '../problems.ts';
 import { type Condition, falseCondition, isFailure, trueCondition } from './conditions.ts';
 import { decodeApiGateway } from './entries.ts';

@@ -1,5 +1,5 @@
 import type { RouteMatch } from '@lictor/protocol/internal';
-import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { compileRouteMatch } from '../discovery-chain/match-route.ts';
 import { quoteRegex } from '../regex.ts';
 
 /** A path condition, and the text that replaces the matched part of the path. */

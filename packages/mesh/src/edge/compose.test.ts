@@ -1,8 +1,9 @@
 import type { HeaderModifiers, RouteMatch, ServiceRoute } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '../config-entry/index.ts';
-import { compileChain, compileRouteMatch } from '../discovery-chain/index.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
+import { compileChain } from '../discovery-chain/compile.ts';
+import { compileRouteMatch } from '../discovery-chain/match-route.ts';
 import { chainBehind, composeRoute } from './compose.ts';
 import { headerFilters, mergeFilters } from './filters.ts';
 

@@ -5,7 +5,7 @@ import { certificateSchema } from '../config-entry/kinds/certificates.ts';
 import { httpRouteSchema } from '../config-entry/kinds/http-route.ts';
 import { ingressGatewaySchema } from '../config-entry/kinds/ingress-gateway.ts';
 import { tcpRouteSchema } from '../config-entry/kinds/tcp-route.ts';
-import type { ConfigEntryLookup } from '../discovery-chain/index.ts';
+import type { ConfigEntryLookup } from '../discovery-chain/entries.ts';
 
 /** One consistent view of the stored config entries. */
 export interface EdgeEntries {

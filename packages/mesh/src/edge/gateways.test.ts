@@ -1,6 +1,6 @@
 import type { ConfigEntry } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '../config-entry/index.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
 import { apiGatewayConfig } from './api-gateway.ts';
 import { createHostTable } from './hosts.ts';
 import { ingressGatewayConfig } from './ingress-gateway.ts';

@@ -9,7 +9,7 @@ import {
   type RouteValueMatch,
 } from '@lictor/protocol/internal';
 import { findOwnFilterProblem, type HttpRoute, REDIRECT_PATH } from '../config-entry/kinds/http-route.ts';
-import { compileRouteMatch } from '../discovery-chain/index.ts';
+import { compileRouteMatch } from '../discovery-chain/match-route.ts';
 import { upstreamNameOf } from './backends.ts';
 import { withCors } from './cors.ts';
 import { headerFilters, mergeFilters } from './filters.ts';

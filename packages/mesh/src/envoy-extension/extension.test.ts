@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '../config-entry/index.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
 import { validateExtensions } from './extension.ts';
 import { parseVersionConstraint } from './version-constraint.ts';
 

@@ -5,10 +5,13 @@ const FALSE = ['0', 'f', 'F', 'FALSE', 'false', 'False'];
 /** Integers with Go's base prefixes. A leading 0 without a letter means octal. */
 const INTEGER = /^([+-]?)(?:0[xX]([0-9a-fA-F]+)|0[bB]([01]+)|0[oO]?([0-7]+)|(0|[1-9][0-9]*))$/;
 
-export type Primitive = string | number | boolean;
+type Primitive = string | number | boolean;
+
+/** The value that an absent field has, by the kind of the field. */
+export const ZERO_VALUES = { string: '', int: 0, float: 0, bool: false };
 
 /** Converts a literal to the type of the field. @throws FilterError with Consul's message */
-export function coerce(raw: string, kind: 'string' | 'int' | 'bool' | 'float', selector: string): Primitive {
+export function coerce(raw: string, kind: keyof typeof ZERO_VALUES, selector: string): Primitive {
   switch (kind) {
     case 'string':
       return raw;
@@ -19,8 +22,6 @@ export function coerce(raw: string, kind: 'string' | 'int' | 'bool' | 'float', s
     case 'bool':
       if (TRUE.includes(raw)) return true;
       return FALSE.includes(raw) ? false : fail(raw, selector, 'ParseBool');
-    default:
-      return fail(raw, selector, 'Parse');
   }
 }
 
@@ -28,14 +29,7 @@ function parseInteger(raw: string): number | undefined {
   const match = INTEGER.exec(raw);
   if (match === null) return undefined;
   const [, sign, hex, binary, octal, decimal] = match;
-  const magnitude =
-    hex !== undefined
-      ? Number.parseInt(hex, 16)
-      : binary !== undefined
-        ? Number.parseInt(binary, 2)
-        : octal !== undefined
-          ? Number.parseInt(octal, 8)
-          : Number(decimal);
+  const magnitude = Number.parseInt(hex ?? binary ?? octal ?? decimal ?? '', hex ? 16 : binary ? 2 : octal ? 8 : 10);
   return sign === '-' ? -magnitude : magnitude;
 }
 

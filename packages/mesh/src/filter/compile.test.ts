@@ -1,11 +1,10 @@
 import { seededRandom } from '@lictor/base';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Expression, MatchExpression } from './ast.ts';
 import { compileFilter } from './compile.ts';
 import { at, BOOL, fields, type FieldType, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 import { FilterError } from './filter-error.ts';
-import { parseExpression } from './parse.ts';
+import { type Expression, type MatchExpression, parseExpression } from './parse.ts';
 import * as types from './types.ts';
 
 function problem(expression: string, type: FilterType = types.nodeFilterType): string {

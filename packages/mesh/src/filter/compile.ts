@@ -1,10 +1,9 @@
 import { messageOf } from '@lictor/base';
 import { compileRegex } from '../regex.ts';
-import type { Expression, MatchExpression, MatchOperator } from './ast.ts';
-import { coerce, type Primitive } from './coerce.ts';
+import { coerce, ZERO_VALUES } from './coerce.ts';
 import type { FieldType, FilterType } from './field-type.ts';
 import { FilterError } from './filter-error.ts';
-import { parseExpression } from './parse.ts';
+import { type Expression, type MatchExpression, type MatchOperator, parseExpression } from './parse.ts';
 
 export type Filter = (value: unknown) => boolean;
 
@@ -88,9 +87,7 @@ function operatorsOf(type: FieldType): readonly MatchOperator[] {
   }
 }
 
-type Test = (value: unknown) => boolean;
-
-function compileTest(match: MatchExpression, target: FieldType, selector: string): Test {
+function compileTest(match: MatchExpression, target: FieldType, selector: string): Filter {
   const raw = match.value ?? '';
   const positive = compilePositiveTest(match.operator, target, raw, selector);
   return isNegative(match.operator) ? (value) => !positive(value) : positive;
@@ -105,26 +102,22 @@ function holdsWhenMissing(operator: MatchOperator): boolean {
   return operator === 'Not Equal' || operator === 'Not In' || operator === 'Not Matches' || operator === 'Is Empty';
 }
 
-function compilePositiveTest(operator: MatchOperator, target: FieldType, raw: string, selector: string): Test {
+function compilePositiveTest(operator: MatchOperator, target: FieldType, raw: string, selector: string): Filter {
   if (EMPTINESS.includes(operator)) return (value) => sizeOf(value) === 0;
   if (PATTERN.includes(operator)) return compilePattern(raw);
   if (EQUALITY.includes(operator)) {
-    const kind = target.kind === 'int' || target.kind === 'bool' || target.kind === 'float' ? target.kind : 'string';
+    const kind = scalarKindOf(target);
     const expected = coerce(raw, kind, selector);
-    const zero = zeroOf(kind);
+    const zero = ZERO_VALUES[kind];
     return (value) => (value ?? zero) === expected;
   }
   if (target.kind === 'string') return (value) => typeof value === 'string' && value.includes(raw);
   if (target.kind === 'map') return (value) => typeof value === 'object' && value !== null && Object.hasOwn(value, raw);
-  const itemKind =
-    target.kind === 'list' && (target.item.kind === 'int' || target.item.kind === 'bool' || target.item.kind === 'float')
-      ? target.item.kind
-      : 'string';
-  const expected = coerce(raw, itemKind, selector);
+  const expected = coerce(raw, target.kind === 'list' ? scalarKindOf(target.item) : 'string', selector);
   return (value) => Array.isArray(value) && value.includes(expected);
 }
 
-function compilePattern(raw: string): Test {
+function compilePattern(raw: string): Filter {
   try {
     const regex = compileRegex(raw);
     return (value) => regex.matchesPart(typeof value === 'string' ? value : '');
@@ -134,9 +127,8 @@ function compilePattern(raw: string): Test {
   }
 }
 
-function zeroOf(kind: 'string' | 'int' | 'bool' | 'float'): Primitive {
-  if (kind === 'string') return '';
-  return kind === 'bool' ? false : 0;
+function scalarKindOf({ kind }: FieldType): keyof typeof ZERO_VALUES {
+  return kind === 'int' || kind === 'bool' || kind === 'float' ? kind : 'string';
 }
 
 function sizeOf(value: unknown): number {
@@ -148,7 +140,7 @@ function sizeOf(value: unknown): number {
  * Compiles the path from the object to the selected field. A list matches when any of its items does. A missing map key satisfies only the
  * negative operators and `is empty`.
  */
-function compileWalk(selector: readonly string[], depth: number, type: FieldType, test: Test, missing: boolean): Test {
+function compileWalk(selector: readonly string[], depth: number, type: FieldType, test: Filter, missing: boolean): Filter {
   const step = selector[depth];
   if (step === undefined) return test;
   if (type.kind === 'list') {

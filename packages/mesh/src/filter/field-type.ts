@@ -25,7 +25,7 @@ export interface FilterField {
 
 export const STRING: FieldType = { kind: 'string' };
 export const INT: FieldType = { kind: 'int' };
-const BOOL: FieldType = { kind: 'bool' };
+export const BOOL: FieldType = { kind: 'bool' };
 export const STRING_LIST: FieldType = { kind: 'list', item: STRING };
 export const STRING_MAP: FieldType = { kind: 'map', value: STRING };
 
@@ -81,8 +81,9 @@ function toFieldType(type: SchemaType, special: ReadonlyMap<SchemaType, FieldTyp
     case 'boolean':
       return BOOL;
     case 'integer':
-    case 'duration':
       return INT;
+    case 'duration':
+      return type.isNumberInJson ? INT : undefined;
     case 'float':
       return { kind: 'float' };
     case 'nullable':

@@ -1,7 +1,23 @@
-import type { Expression, MatchExpression, MatchOperator } from './ast.ts';
 import { FilterError } from './filter-error.ts';
-import { Reader } from './reader.ts';
 import { parseSelector, parseValue, skipSpace, space } from './parse-value.ts';
+import { Reader } from './reader.ts';
+
+/** Operators with their names in error messages. `contains` is `In` with its operands swapped. */
+export type MatchOperator = 'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Is Empty' | 'Is Not Empty' | 'Matches' | 'Not Matches';
+
+export type Expression =
+  | { readonly kind: 'and' | 'or'; readonly operands: readonly Expression[] }
+  | { readonly kind: 'not'; readonly operand: Expression }
+  | MatchExpression;
+
+export interface MatchExpression {
+  readonly kind: 'match';
+  /** The path of field names and map keys from the root. */
+  readonly selector: readonly string[];
+  readonly operator: MatchOperator;
+  /** The value as written; absent for the operators `is empty` and `is not empty`. */
+  readonly value?: string;
+}
 
 /** Longer expressions are rejected without parsing them. */
 export const MAX_EXPRESSION_BYTES = 64 * 1024;

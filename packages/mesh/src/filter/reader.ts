@@ -57,7 +57,7 @@ export class Reader {
 
   noMatch(): FilterError {
     const isEndExpected = this.#expected.delete('EOF');
-    const expected = [...this.#expected].toSorted(compareCodeUnits);
+    const expected = [...this.#expected].toSorted();
     if (isEndExpected) expected.push('EOF');
     const last = expected.pop() ?? '';
     const list = expected.length === 0 ? last : `${expected.join(', ')} or ${last}`;
@@ -80,9 +80,4 @@ export class Reader {
     const column = Array.from(lines.at(-1) ?? '').length + 1;
     return `${lines.length}:${column} (${Buffer.byteLength(before)})`;
   }
-}
-
-function compareCodeUnits(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }

@@ -25,7 +25,6 @@ export const serviceInstanceFilterType: FilterType = fields(
     ),
   ),
 );
-export const catalogServicesFilterType: FilterType = serviceInstanceFilterType;
 
 export const healthCheckFilterType: FilterType = fields(fieldsOf(healthCheck));
 export const agentCheckFilterType: FilterType = healthCheckFilterType;

@@ -2,17 +2,14 @@ import { FakeClock } from '@lictor/base/testing';
 import { decode, type Intention, intention, type TrafficEdge } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
-import { parseConfigEntry } from '../config-entry/index.ts';
-import {
-  AuditLog,
-  compileIntentions,
-  type DefaultPolicy,
-  evaluateIntention,
-  intentionPrecedence,
-  parseRequestSketch,
-  suggestIntentions,
-} from './index.ts';
+import type { CanonicalRequest } from '../canonical-request/canonical-request.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
+import { AuditLog } from './audit.ts';
+import { compileIntentions } from './compile.ts';
+import { type DefaultPolicy, evaluateIntention } from './evaluate.ts';
+import { parseRequestSketch } from './explanation.ts';
+import { intentionPrecedence } from './precedence.ts';
+import { suggestIntentions } from './suggest.ts';
 
 const ALLOW = { Action: 'allow' };
 const DENY = { Action: 'deny' };

@@ -1,5 +1,5 @@
 import { foldName, type Intention, isSameName, WILDCARD } from '@lictor/protocol/internal';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
+import type { CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { tokenGuardsOf } from './audit.ts';
 import type { Decision, IntentionSource } from './decision.ts';
 import { decideForPair, type DefaultPolicy } from './evaluate.ts';

@@ -1,13 +1,13 @@
 import { type ConfigEntry, decode, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { parseConfigEntry } from '../config-entry/index.ts';
-import { encodeIntention } from './encode.ts';
+import { parseConfigEntry } from '../config-entry/parse.ts';
 import {
   checkLegacyEditAllowed,
   createIntentionsEntry,
   decodeIntentionsEntry,
   deleteSource,
   deleteSourceById,
+  encodeIntention,
   encodeIntentionsEntry,
   intentionsOfEntry,
   updateSourceById,

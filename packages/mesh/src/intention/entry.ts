@@ -1,9 +1,15 @@
 import { createHash } from 'node:crypto';
-import { type ConfigEntry, decode, DEFAULT_NAMESPACE, foldName, type Intention, schema } from '@lictor/protocol/internal';
+import { type ConfigEntry, decode, DEFAULT_NAMESPACE, foldName, type Intention, intention, schema } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
 import { rejected } from '../problems.ts';
 import { type IntentionSourceFields, type ServiceIntentions, serviceIntentionsSchema } from './entry-schema.ts';
 import { type IntentionWriteMode, normaliseSources, validateIntentionsEntry } from './validate-entry.ts';
+
+/**
+ * Converts an intention to Consul's JSON, with its order of fields and without empty ones. Only intentions created through the deprecated API
+ * by id have an ID and times.
+ */
+export const encodeIntention = schema.encoder(intention) as (value: Intention) => Readonly<Record<string, unknown>>;
 
 /** Decodes a `service-intentions` entry for editing. The result is a copy that the caller can change. */
 export function decodeIntentionsEntry(entry: ConfigEntry): ServiceIntentions {

@@ -2,7 +2,7 @@ import { seededRandom } from '@lictor/base';
 import { decode, type Intention, type IntentionPermission, intentionPermission } from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';
+import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { compileIntentions } from './compile.ts';
 import type { IntentionSource, Verdict } from './decision.ts';
 import { evaluateIntention } from './evaluate.ts';

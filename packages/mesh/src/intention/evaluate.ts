@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { type AuditScope, decode, foldName, type Intention, intentionJwtRequirement, WILDCARD } from '@lictor/protocol/internal';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
+import type { CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { asAudited, isAudited, type TokenGuard, tokenGuardsOf, waiveDenial } from './audit.ts';
 import { type Decision, describeIntention, type IntentionSource, ruleIdOf, type Verdict } from './decision.ts';
 import { permissionMatcher, satisfiesJwt } from './permission.ts';

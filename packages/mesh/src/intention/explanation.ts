@@ -1,5 +1,5 @@
 import type { AuditScope } from '@lictor/protocol/internal';
-import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';
+import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import type { Decision, Verdict } from './decision.ts';
 
 /** The answer of GET /v1/connect/intentions/explain. */

@@ -1,6 +1,6 @@
 import { decode, intentionPermission } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/index.ts';
+import { canonicaliseRequest, type CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { permissionMatcher } from './permission.ts';
 
 type Headers = readonly (readonly [string, string])[];

@@ -1,16 +1,24 @@
+import { memoised } from '@lictor/base';
 import {
   decode,
   type Intention,
+  type IntentionHeaderMatch,
   type IntentionHttpPermission,
   type IntentionJwtRequirement,
   type IntentionPermission,
   intentionPermission,
 } from '@lictor/protocol/internal';
 import { spellRulePath } from '../canonical-request/canonical-path.ts';
-import type { CanonicalRequest } from '../canonical-request/index.ts';
+import type { CanonicalRequest } from '../canonical-request/canonical-request.ts';
 import { compileRegex } from '../regex.ts';
 import type { Verdict } from './decision.ts';
-import { compileHeaderMatch, type HeaderMatcher } from './header-matcher.ts';
+
+/**
+ * Whether a header satisfies a match. A request can have several values for one name, on several lines or separated by commas, and servers
+ * differ in which one they use (CVE-2024-10006; Envoy CVE-2020-25017, CVE-2021-32777). With `any`, for rules that deny, one value or the
+ * joined values must match. With `all`, for rules that allow, each line must match, and there must be at least one.
+ */
+type HeaderMatcher = (headers: ReadonlyMap<string, readonly string[]>, quantifier: 'any' | 'all') => boolean;
 
 export interface PermissionMatcher {
   readonly action: Verdict;
@@ -19,23 +27,16 @@ export interface PermissionMatcher {
 
 type PathMatcher = (request: CanonicalRequest, quantifier: 'any' | 'all') => boolean;
 
-const compiled = new WeakMap<IntentionPermission, PermissionMatcher>();
-
 /**
  * Compiles one L7 permission. A denying permission matches when any interpretation of the request does, an allowing one only when all do,
  * so an ambiguous request never gets more access than a plain one. Matchers are cached by permission object, which is immutable.
  * @throws Error for a permission that cannot be evaluated
  */
-export function permissionMatcher(permission: IntentionPermission): PermissionMatcher {
-  const known = compiled.get(permission);
-  if (known !== undefined) return known;
-  // Decode the permission to fill in the fields that JSON omits when they are empty.
-  const matcher = compilePermission(decode(intentionPermission, permission));
-  compiled.set(permission, matcher);
-  return matcher;
-}
+export const permissionMatcher = memoised(compilePermission);
 
-function compilePermission(permission: IntentionPermission): PermissionMatcher {
+function compilePermission(stored: IntentionPermission): PermissionMatcher {
+  // Decoding fills in the fields that JSON omits when they are empty.
+  const permission = decode(intentionPermission, stored);
   if (permission.Action !== 'allow' && permission.Action !== 'deny')
     throw new Error(`unknown permission action ${JSON.stringify(permission.Action)}`);
   const action = permission.Action;
@@ -105,4 +106,37 @@ export function hasPathRule({ Permissions }: Intention): boolean {
       [HTTP?.PathExact, HTTP?.PathPrefix, HTTP?.PathRegex].some(Boolean) ||
       (HTTP?.Header ?? []).some(({ Name }) => Name.toLowerCase() === ':path'),
   );
+}
+
+/** @throws Error for a regular expression that does not compile */
+function compileHeaderMatch(match: IntentionHeaderMatch): HeaderMatcher {
+  const name = match.Name.toLowerCase();
+  const test = compileValueTest(match);
+  return (headers, quantifier) => {
+    const lines = headers.get(name) ?? [];
+    if (match.Present) return lines.length > 0 !== match.Invert;
+    if (quantifier === 'all') {
+      return lines.length > 0 && (match.Invert ? !spellings(lines).some(test) : lines.every(test));
+    }
+    // An inverted match denies when the header is absent or has any other value.
+    return match.Invert ? lines.length === 0 || !lines.every(test) : spellings(lines).some(test);
+  };
+}
+
+/** All interpretations of the values: each line, each element, and all joined, as RFC 9110 section 5.3 allows any intermediary to do. */
+function spellings(lines: readonly string[]): readonly string[] {
+  if (lines.length === 1 && !lines[0]?.includes(',')) return lines;
+  const elements = lines.flatMap((line) => line.split(',').map((element) => element.trim()));
+  return [...lines, ...elements, lines.join(','), lines.join(', ')];
+}
+
+function compileValueTest(match: IntentionHeaderMatch): (value: string) => boolean {
+  const fold = (text: string): string => (match.IgnoreCase ? text.toLowerCase() : text);
+  const wanted = fold(match.Exact || match.Prefix || match.Suffix || match.Contains);
+  if (match.Exact !== '') return (value) => fold(value) === wanted;
+  if (match.Prefix !== '') return (value) => fold(value).startsWith(wanted);
+  if (match.Suffix !== '') return (value) => fold(value).endsWith(wanted);
+  if (match.Contains !== '') return (value) => fold(value).includes(wanted);
+  const regex = compileRegex(match.Regex);
+  return (value) => regex.matchesWhole(value);
 }

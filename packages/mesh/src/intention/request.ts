@@ -1,5 +1,6 @@
 import { decode, DEFAULT_NAMESPACE, type IntentionRequest, WILDCARD } from '@lictor/protocol/internal';
 import { findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
+import { isDefaultTenancy } from '../service/tenancy.ts';
 import { type IntentionSourceFields, intentionSourceSchema } from './entry-schema.ts';
 
 /** The id and time that the API by id adds to a new or updated intention. */
@@ -22,7 +23,7 @@ export function legacySource(request: IntentionRequest, identity: LegacyIdentity
     Name: request.SourceName,
     Action: request.Action,
     Audit: request.Audit,
-    Type: sourceType(request),
+    Type: request.SourceType || 'consul',
     Description: request.Description,
     LegacyID: identity.id,
     LegacyMeta: request.Meta,
@@ -49,7 +50,7 @@ export function exactSource(request: IntentionRequest, entryMeta: Readonly<Recor
     Action: request.Action,
     Audit: request.Audit,
     Permissions: request.Permissions,
-    Type: sourceType(request),
+    Type: request.SourceType || 'consul',
     Description: request.Description,
   });
 }
@@ -65,15 +66,16 @@ export function parseIntentionName(text: string, side: 'Source' | 'Destination')
   if (parts.length > 3) throw rejected(`${parameter}: input can contain at most two '/'`);
   const name = parts.at(-1) ?? '';
   const namespace = parts.length > 1 ? (parts.at(-2) ?? '') : DEFAULT_NAMESPACE;
-  if (!isDefault(namespace)) throw rejected(`Invalid ${side}NS ${quote(namespace)}: Namespaces is a Consul Enterprise feature`);
+  if (!isDefaultTenancy(namespace)) throw rejected(`Invalid ${side}NS ${quote(namespace)}: Namespaces is a Consul Enterprise feature`);
   const partition = parts.length > 2 ? (parts.at(-3) ?? '') : '';
-  if (!isDefault(partition)) throw rejected(`Invalid ${side}Partition ${quote(partition)}: Partitions is a Consul Enterprise feature`);
+  if (!isDefaultTenancy(partition))
+    throw rejected(`Invalid ${side}Partition ${quote(partition)}: Partitions is a Consul Enterprise feature`);
   return name;
 }
 
 function validateTenancy(request: IntentionRequest): void {
   const check = (side: string, kind: string, value: string): void => {
-    if (!isDefault(value))
+    if (!isDefaultTenancy(value))
       throw rejected(
         `Invalid ${side} ${kind} ${quote(value)}: ${kind === 'partition' ? 'Partitions' : 'Namespaces'} is a Consul Enterprise feature`,
       );
@@ -82,14 +84,6 @@ function validateTenancy(request: IntentionRequest): void {
   check('source', 'namespace', request.SourceNS);
   check('destination', 'partition', request.DestinationPartition);
   check('destination', 'namespace', request.DestinationNS);
-}
-
-function isDefault(tenancy: string): boolean {
-  return tenancy === '' || tenancy.toLowerCase() === DEFAULT_NAMESPACE;
-}
-
-function sourceType(request: IntentionRequest): string {
-  return request.SourceType === '' ? 'consul' : request.SourceType;
 }
 
 function findLegacyProblems(request: IntentionRequest): string[] {
@@ -105,6 +99,6 @@ function findLegacyProblems(request: IntentionRequest): string[] {
   problems.push(...findMetaProblems(request.Meta).map(({ message }) => message));
   if (request.Action !== 'allow' && request.Action !== 'deny') problems.push("Action must be set to 'allow' or 'deny'");
   if (request.Permissions.length > 0) problems.push('Permissions must not be set when using the legacy APIs');
-  if (sourceType(request) !== 'consul') problems.push("SourceType must be set to 'consul'");
+  if ((request.SourceType || 'consul') !== 'consul') problems.push("SourceType must be set to 'consul'");
   return problems;
 }

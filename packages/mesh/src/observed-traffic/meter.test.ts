@@ -1,7 +1,7 @@
 import { FakeClock } from '@lictor/base/testing';
 import { decode, type TrafficReport, trafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import type { Decision } from '../intention/index.ts';
+import type { Decision } from '../intention/decision.ts';
 import { latencyBin, latencyQuantileMs } from './latency.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';
 import { validateTrafficReport, withInstance } from './report.ts';

@@ -1,6 +1,6 @@
 import { BatchSender, type BatchSenderOptions, type BatchSource, type Clock } from '@lictor/base';
 import type { EdgeReport, TrafficReport } from '@lictor/protocol/internal';
-import type { Decision, IntentionSource } from '../intention/index.ts';
+import type { Decision, IntentionSource } from '../intention/decision.ts';
 import { connectsServices, type EdgeEnds, edgeKey, isValidInstance, MAX_REPORT_EDGES, type ReportedInstance } from './report.ts';
 import { EdgeTally } from './tally.ts';
 import { TapSender } from './tap-sender.ts';

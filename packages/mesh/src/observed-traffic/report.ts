@@ -7,7 +7,8 @@ import {
   type TapReport,
   type TrafficReport,
 } from '@lictor/protocol/internal';
-import { type Authorizer, requireAccess } from '../acl/index.ts';
+import type { Authorizer } from '../acl/authorizer.ts';
+import { requireAccess } from '../acl/denial.ts';
 import { LATENCY_BINS } from './latency.ts';
 
 export const MAX_REPORT_EDGES = 128;

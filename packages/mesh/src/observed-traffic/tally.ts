@@ -1,5 +1,5 @@
 import type { CallOutcome, EdgeReport } from '@lictor/protocol/internal';
-import type { Decision } from '../intention/index.ts';
+import type { Decision } from '../intention/decision.ts';
 import { LATENCY_BINS, latencyBin } from './latency.ts';
 import { type EdgeEnds, MAX_DENIAL_LENGTH } from './report.ts';
 

@@ -1,7 +1,7 @@
 import { FakeClock } from '@lictor/base/testing';
 import type { ProxyTapOrder, TapFilter, TapReport, TrafficReport } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import type { Decision } from '../intention/index.ts';
+import type { Decision } from '../intention/decision.ts';
 import { type ReportDelivery, TrafficMeter } from './meter.ts';
 import { authorizeReport, validateTrafficReport } from './report.ts';
 import { validateTapQuery } from './tap-filter.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '@lictor/base';
 import { isSameName, type ProxyTapOrder, type TappedCall } from '@lictor/protocol/internal';
-import type { Decision } from '../intention/index.ts';
+import type { Decision } from '../intention/decision.ts';
 import { connectsServices, MAX_TAP_METHOD_LENGTH, MAX_TAP_NAME_LENGTH, MAX_TAP_PATH_LENGTH } from './report.ts';
 import { outcomeOf } from './tally.ts';
 import { matchesTap } from './tap-filter.ts';

@@ -50,8 +50,7 @@ export function isEmptyCheck(check: CheckDefinition): boolean {
 
 /** Validates a check; returns Consul's message, or undefined when it is valid. Callers prefix `Invalid check: `. */
 export function validateCheck(check: CheckDefinition): string | undefined {
-  const needsInterval =
-    [check.HTTP, check.TCP, check.UDP, check.GRPC, check.H2PING, check.OSService].some((value) => value !== '') || isScript(check);
+  const needsInterval = checkTargets(check).length > 0;
   const badName = findBadName(check.CheckID, check.ID, check.Name, check.ServiceID);
   if (badName !== undefined) return badName;
   if (check.Interval > 0 && check.TTL > 0) return 'Interval and TTL cannot both be specified';

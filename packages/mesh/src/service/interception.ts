@@ -11,6 +11,7 @@ import {
   type UpstreamSnapshot,
 } from '@lictor/protocol/internal';
 import { isHttpLike } from '../config-entry/kinds/meta.ts';
+import type { Warn } from '../proxy-settings/opaque-config.ts';
 import { destinationServerName } from './transparent.ts';
 
 // These functions decide where a transparent proxy sends the connections to an address. Envoy and the built-in proxy both follow them.
@@ -41,8 +42,6 @@ export interface InterceptedDestination {
   /** The upstream of the destination's service, changed to ask the gateway for `serverName`. */
   readonly upstream: UpstreamSnapshot;
 }
-
-type Warn = (problem: string) => void;
 
 /** TLS allows no longer name, and Envoy would reject all clusters of an update for one. */
 const MAX_SERVER_NAME_BYTES = 255;

@@ -7,11 +7,12 @@ import {
   type ServiceDefinition,
 } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
+import { validateCheckDefinition } from '../index.ts';
 import { checkType } from './check.ts';
 import { validateNodeMeta } from './metadata.ts';
 import { assignCheckIds, normaliseService } from './normalise.ts';
 import { allocateSidecarPort, expandSidecar } from './sidecar.ts';
-import { validateCheckDefinition, validateService } from './validate-definition.ts';
+import { validateService } from './validate-definition.ts';
 
 function define(body: Record<string, unknown>): ServiceDefinition {
   return decode(serviceDefinition, body, { weak: true });

@@ -5,11 +5,11 @@ import { DEFAULT_NAMESPACE, LictorError } from '@lictor/protocol/internal';
  * @throws LictorError `invalid-argument`
  */
 export function checkTenancy(fields: { readonly Namespace?: string; readonly Partition?: string }): void {
-  if (!isDefault(fields.Namespace)) throw refuse('Namespace', 'Namespaces');
-  if (!isDefault(fields.Partition)) throw refuse('Partition', 'Partitions');
+  if (!isDefaultTenancy(fields.Namespace)) throw refuse('Namespace', 'Namespaces');
+  if (!isDefaultTenancy(fields.Partition)) throw refuse('Partition', 'Partitions');
 }
 
-function isDefault(value: string | undefined): boolean {
+export function isDefaultTenancy(value: string | undefined): boolean {
   return value === undefined || value === '' || value.toLowerCase() === DEFAULT_NAMESPACE;
 }
 

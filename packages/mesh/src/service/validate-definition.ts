@@ -28,17 +28,6 @@ export function validateService(definition: ServiceDefinition): void {
   if (sidecar !== undefined) validateChecks(collectChecks(sidecar), 'Invalid check in sidecar_service');
 }
 
-/**
- * Validates a check definition in the order and with the messages of PUT /v1/agent/check/register.
- * @throws LictorError `invalid-argument`
- */
-export function validateCheckDefinition(check: CheckDefinition): void {
-  if (check.Name === '') throw refuse('Missing check name');
-  if (check.Status !== '' && !isValidCheckStatus(check.Status)) throw refuse('Bad check status');
-  const problem = validateCheck(check);
-  if (problem !== undefined) throw refuse(`Invalid check: ${problem}`);
-}
-
 /** Whether an address is `0.0.0.0` or `::`, to which clients cannot connect. */
 export function isAnyAddress(address: string): boolean {
   return ANY_ADDRESSES.includes(address);

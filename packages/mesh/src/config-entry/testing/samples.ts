@@ -1,4 +1,4 @@
-import { schema } from '@lictor/protocol/internal';
+import type { schema } from '@lictor/protocol/internal';
 import { KINDS } from '../kinds/index.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -94,10 +94,5 @@ export const SAMPLE_ENTRIES: readonly SampleEntry[] = [
 ];
 
 export function typeOfKind(kind: string): schema.SchemaType {
-  let type: schema.SchemaType = { kind: 'opaque' };
-  KINDS.get(kind)?.read((as) => {
-    type = schema.typeOf(as);
-    return as.zero();
-  });
-  return type;
+  return KINDS.get(kind)?.type ?? { kind: 'opaque' };
 }

@@ -1,5 +1,6 @@
 import { type CertificateLife, expiresSoon } from '@lictor/protocol/internal';
-import { type Check, periodOf } from '../examination.ts';
+import { type Examination, periodOf } from '../examination.ts';
+import type { Facts } from '../facts.ts';
 
 /** An agent renews its own certificate before 90 % of its lifetime have passed, so only a smaller rest shows that the renewal fails. */
 const OVERDUE_SHARE = 0.08;
@@ -11,7 +12,7 @@ const REMEDIES = {
   file: 'Replace the file, for example with `lictor tls cert create`, and run `lictor reload` on the node.',
 } as const;
 
-export const checkCertificates: Check = (facts, examination) => {
+export function checkCertificates(facts: Facts, examination: Examination): string {
   const { nowMs } = facts;
   let firstEndMs = Infinity;
   const examine = (subject: string, what: string, life: CertificateLife, kind: keyof typeof REMEDIES): void => {
@@ -30,4 +31,4 @@ export const checkCertificates: Check = (facts, examination) => {
     }
   }
   return firstEndMs === Infinity ? 'there are none to watch' : `the first expires in ${periodOf(firstEndMs - nowMs)}`;
-};
+}

@@ -1,5 +1,6 @@
 import { describeDiskFault, type ServerVitals } from '@lictor/protocol/internal';
-import { type Check, countOf, type Examination, sizeOf } from '../examination.ts';
+import { countOf, type Examination, sizeOf } from '../examination.ts';
+import type { Facts } from '../facts.ts';
 
 const GIB = 1024 ** 3;
 /** A disk is short of space below both limits, so that neither a large disk with a small share nor a small empty one counts. */
@@ -20,7 +21,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   ENFILE: 'Raise `fs.file-max`.',
 };
 
-export const checkDisks: Check = (facts, examination) => {
+export function checkDisks(facts: Facts, examination: Examination): string {
   const answers = examination.readAnswers(facts.survey);
   for (const { node, isServer, vitals } of answers) {
     if (vitals.server !== undefined) checkWrites(node, vitals.server, examination);
@@ -45,7 +46,7 @@ export const checkDisks: Check = (facts, examination) => {
   }
   const disks = answers.filter(({ vitals }) => vitals.disk !== null).length;
   return disks === 0 ? 'no agent has a data_dir' : `there is room on ${countOf(disks, 'disk')}`;
-};
+}
 
 function checkWrites(node: string, { logFault, snapshotFault, logWriteMs }: ServerVitals, examination: Examination): void {
   const remedyOf = (fault: string): string => REMEDIES[fault] ?? "Read the server's log and that of its kernel, and repair the disk.";

@@ -1,35 +1,24 @@
 import { describeDiskFault } from '@lictor/protocol/internal';
-import { type Check, countOf, type Examination, listOf, shellWord } from '../examination.ts';
+import { countOf, type Examination, listOf, shellWord } from '../examination.ts';
 import type { Facts, ServerFact } from '../facts.ts';
 
 const SEE_DISKS = 'The check `disks` has the remedy.';
 const RECOVER = 'If a majority is lost for good, stop the others and run `lictor operator recover`.';
 
-export const checkQuorum: Check = (facts, examination) => {
+export function checkQuorum(facts: Facts, examination: Examination): string {
   if ('missing' in facts.leader) {
     const problem = `No server answers ${facts.node}: ${facts.leader.missing}.${describeGossip(facts)}`;
-    if (facts.leader.missing.includes('cannot write its Raft log')) {
-      examination.add(
-        'critical',
-        'cluster',
-        problem,
-        'Give the disks of the servers room, or repair them. The servers then return by themselves.',
-      );
-      return '';
-    }
-    examination.add(
-      'critical',
-      'cluster',
-      problem,
-      "Start the servers. If they run, check this agent's `retry_join`, TLS files and way to their RPC port.",
-    );
+    const remedy = facts.leader.missing.includes('cannot write its Raft log')
+      ? 'Give the disks of the servers room, or repair them. The servers then return by themselves.'
+      : "Start the servers. If they run, check this agent's `retry_join`, TLS files and way to their RPC port.";
+    examination.add('critical', 'cluster', problem, remedy);
     return '';
   }
   const servers = examination.read(facts.servers);
   if (facts.leader.value === '') explainNoLeader(facts, servers, examination);
   else if (servers !== undefined) return checkMargin(servers, logFaultsOf(facts), examination);
   return '';
-};
+}
 
 function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefined, examination: Examination): void {
   const add = (cause: string, remedy: string): void =>

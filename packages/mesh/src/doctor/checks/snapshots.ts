@@ -1,9 +1,10 @@
-import { type Check, countOf, periodOf } from '../examination.ts';
+import { countOf, type Examination, periodOf } from '../examination.ts';
+import type { Facts } from '../facts.ts';
 
 /** A snapshot is late when the schedule has missed one, as for the alert `LictorSnapshotOld`. */
 const MAX_AGE_IN_INTERVALS = 2;
 
-export const checkSnapshots: Check = (facts, examination) => {
+export function checkSnapshots(facts: Facts, examination: Examination): string {
   const serverNames = new Set(examination.read(facts.members)?.flatMap(({ name, isServer }) => (isServer ? [name] : [])));
   const servers = examination.readAnswers(facts.survey, (node) => serverNames.has(node));
   const intervalMs = Math.max(0, ...servers.map(({ vitals }) => vitals.snapshotIntervalMs));
@@ -32,4 +33,4 @@ export const checkSnapshots: Check = (facts, examination) => {
     examination.add('critical', 'cluster', problem, `Save one now with \`lictor snapshot save\`. ${remedy}`);
   }
   return `the last verified one is ${periodOf(ageMs)} old: ${last.location}`;
-};
+}
