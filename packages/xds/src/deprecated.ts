@@ -22,20 +22,12 @@ export {
   type Rejection,
   /** @deprecated Only Lictor's own packages need this. */
   ResourceEncoder,
-} from './ads/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   statsdServersOf,
-} from './bootstrap/index.ts';
-export {
   /** @deprecated Use `buildResources`. */
   buildResourcesInSteps,
-} from './build.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   checkExtensionFields,
-} from './extensions/apply.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   ACCESS_LOG_SERVICE,
   /** @deprecated Only Lictor's own packages need this. */
@@ -46,8 +38,6 @@ export {
   type LoggedCall,
   /** @deprecated Only Lictor's own packages need this. */
   type TrafficLog,
-} from './observed-traffic/index.ts';
-export {
   /** @deprecated Use `decodeMessage`, with a limit of your own on the size of untrusted input. */
   decodeUntrusted,
   /** @deprecated Only Lictor's own packages need this. */
@@ -58,12 +48,8 @@ export {
   type MessagePair,
   /** @deprecated Only Lictor's own packages need this. */
   protoPathOf,
-} from './proto/index.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   accessLogsOf,
-} from './resources/access-logs.ts';
-export {
   /** @deprecated Only Lictor's own packages need this. */
   explainRejection,
-} from './resources/explain.ts';
+} from './internal.ts';

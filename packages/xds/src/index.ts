@@ -1,4 +1,5 @@
-export { type BootstrapOptions, buildBootstrap, type PrometheusOptions, type SocketTarget } from './bootstrap/index.ts';
+export { buildBootstrap } from './bootstrap/bootstrap.ts';
+export type { BootstrapOptions, PrometheusOptions, SocketTarget } from './bootstrap/options.ts';
 export { type BuildEnvironment, buildResources } from './build.ts';
 export type { EnvoyEnvironment } from './extensions/context.ts';
 export {

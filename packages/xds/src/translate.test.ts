@@ -2,7 +2,7 @@ import { runToEnd, seededRandom } from '@lictor/base';
 import type { MeshEndpoint, ProxySnapshot } from '@lictor/protocol/internal';
 import { TEST_SEED } from '@lictor/test-kit';
 import { expect, it } from 'vitest';
-import { ResourceEncoder } from './ads/index.ts';
+import { ResourceEncoder } from './ads/encoder.ts';
 import { readSnapshot, SCENARIO_NAMES } from './testing/scenarios.ts';
 import { translateSnapshot, type Translation, updateTranslation } from './translate.ts';
 

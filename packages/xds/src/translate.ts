@@ -1,6 +1,7 @@
 import { sameFields, sameValue, type Steps } from '@lictor/base';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import type { EncodedResources, ResourceEncoder } from './ads/index.ts';
+import type { ResourceEncoder } from './ads/encoder.ts';
+import type { EncodedResources } from './ads/types.ts';
 import { type Build, type BuildEnvironment, buildParts } from './build.ts';
 import type { ResourceKind } from './proto/index.ts';
 

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { compactBytes, memoised, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
-import { encodeMessageInSteps } from '../proto/encode-steps.ts';
+import { encodeMessageInSteps } from '../proto/wire.ts';
 import {
   type Cluster,
   encodeField,

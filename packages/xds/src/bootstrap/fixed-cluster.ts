@@ -1,7 +1,5 @@
-import { type Cluster, type EnvoyAddress, socketAddress, typed } from '../proto/index.ts';
+import { type Cluster, type EnvoyAddress, HTTP_OPTIONS, socketAddress, typed } from '../proto/index.ts';
 import type { SocketTarget } from './options.ts';
-
-const PROTOCOL_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
 /** A cluster with one fixed endpoint. */
 export function fixedCluster(name: string, target: SocketTarget, protocol: 'http' | 'http2'): Cluster {
@@ -10,7 +8,7 @@ export function fixedCluster(name: string, target: SocketTarget, protocol: 'http
     name,
     type: 'STATIC',
     connect_timeout: '5s',
-    typed_extension_protocol_options: { [PROTOCOL_OPTIONS]: typed(PROTOCOL_OPTIONS, { explicit_http_config }) },
+    typed_extension_protocol_options: { [HTTP_OPTIONS]: typed(HTTP_OPTIONS, { explicit_http_config }) },
     load_assignment: { cluster_name: name, endpoints: [{ lb_endpoints: [{ endpoint: { address: targetAddress(target) } }] }] },
   };
 }

@@ -1,11 +1,18 @@
 import { messageOf } from '@lictor/base';
-import { type EnvoyExtension, parseExtension, parseVersionConstraint, readExtensions, type WrittenExtension } from '@lictor/mesh/internal';
+import {
+  type EnvoyExtension,
+  type ExtensionArguments,
+  parseExtension,
+  parseVersionConstraint,
+  readExtensions,
+  type WrittenExtension,
+} from '@lictor/mesh/internal';
 import { API_VERSION, type ProxySnapshot } from '@lictor/protocol/internal';
-import type { Resources } from '../proto/index.ts';
+import { namedConfig, type Resources } from '../proto/index.ts';
 import { applyLambda, findLambdaServices, LAMBDA, type LambdaService } from './aws-lambda.ts';
 import { type EnvoyEnvironment, ExtensionContext } from './context.ts';
 import { applyExtAuthz, statusOnError } from './ext-authz.ts';
-import { applyLua } from './lua.ts';
+import { editChains, insertHttpFilter } from './filters.ts';
 import { applyOtelAccessLogging } from './otel-access-logging.ts';
 import { applyPropertyOverride, compilePatch } from './property-override.ts';
 import { applyWasm } from './wasm.ts';
@@ -72,4 +79,11 @@ function applyOwn(context: ExtensionContext, { name, args }: Exclude<EnvoyExtens
 export function checkExtensionFields({ name, args }: EnvoyExtension): void {
   if (name === 'builtin/ext-authz') statusOnError(args.Config.StatusOnError);
   if (name === 'builtin/property-override') for (const patch of args.Patches) compilePatch(patch);
+}
+
+function applyLua({ resources }: ExtensionContext, { Listener, Script }: ExtensionArguments<'builtin/lua'>): Partial<Resources> {
+  const filter = namedConfig('envoy.filters.http.lua', 'envoy.extensions.filters.http.lua.v3.Lua', {
+    default_source_code: { inline_string: Script },
+  });
+  return editChains(resources, Listener || 'inbound', (filters) => insertHttpFilter(filters, filter));
 }

@@ -21,6 +21,7 @@ export type Resources = { readonly [Kind in Exclude<ResourceKind, 'filters'>]: r
 };
 
 export const HTTP_MANAGER = 'envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager';
+export const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
 export type Cluster = Resource<'clusters'>;
 export type Listener = Resource<'listeners'>;

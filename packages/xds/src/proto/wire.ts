@@ -1,7 +1,12 @@
+import type { DescField } from '@bufbuild/protobuf';
 import { WireType } from '@bufbuild/protobuf/wire';
+import { mapInSteps, type Steps } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import { FieldReader, type ReadValue } from './field-reader.ts';
-import { decodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
+import { decodeMessage, encodeMessage, type MessageName, type ProtoMessage, schemaOf } from './messages.ts';
+
+/** About a millisecond of encoding. */
+const VALUES_PER_STEP = 250;
 
 /** A field can be two bytes long, so a limit on bytes alone does not limit the time for decoding. */
 const MAX_FIELDS = 40_000;
@@ -61,6 +66,25 @@ export function lengthDelimited(number: number, value: Uint8Array): Uint8Array {
   return Buffer.concat([Uint8Array.from([...varintOf(number * 8 + WireType.LengthDelimited), ...varintOf(value.length)]), value]);
 }
 
+/**
+ * `encodeMessage` for a message that may be large, such as a listener with a chain for each service. A message is the concatenation of its
+ * fields, and a list or map that of its items, so these are encoded one by one.
+ */
+export function* encodeMessageInSteps(name: MessageName, message: object): Steps<Uint8Array> {
+  yield;
+  if (isSmall(message)) return encodeMessage(name, message);
+  const parts: (readonly Uint8Array[])[] = [];
+  for (const [key, value] of Object.entries(message) as [string, object][]) {
+    const field = schemaOf(name).fields.find((candidate) => candidate.name === key);
+    const inner = isSmall(value) ? undefined : plainMessageOf(field);
+    if (field === undefined || inner === undefined) parts.push([encodeMessage(name, { [key]: value })]);
+    else if (field.fieldKind === 'map')
+      parts.push(yield* mapInSteps(Object.entries(value), (entry) => encodeMessage(name, { [key]: Object.fromEntries([entry]) })));
+    else for (const item of [value].flat()) parts.push([lengthDelimited(field.number, yield* encodeMessageInSteps(inner, item))]);
+  }
+  return Buffer.concat(parts.flat());
+}
+
 /** The library's writer allocates a buffer of its own for each use, which costs more than the rest of a small response. */
 function varintOf(value: number): readonly number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varintOf(value >>> 7)];
@@ -74,4 +98,17 @@ function entrySchema(message: Layout | undefined): Layout {
       { number: 2, name: 'value', message },
     ],
   };
+}
+
+/** The field's message type, unless it is a well-known type, whose JSON form cannot be encoded field by field. */
+function plainMessageOf(field: DescField | undefined): MessageName | undefined {
+  const name = field?.message?.typeName;
+  return name?.startsWith('google.protobuf.') ? undefined : (name as MessageName | undefined);
+}
+
+function isSmall(json: unknown): boolean {
+  let budget = VALUES_PER_STEP;
+  const fits = (value: unknown): boolean =>
+    --budget > 0 && (typeof value !== 'object' || value === null || Object.values(value).every(fits));
+  return fits(json);
 }

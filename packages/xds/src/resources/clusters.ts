@@ -1,11 +1,12 @@
 import { isIP } from 'node:net';
-import { joinHostPort } from '@lictor/base';
-import { usesHttp2 } from '@lictor/mesh/internal';
-import type { ChainLoadBalancer } from '@lictor/protocol/internal';
-import { type Cluster, type EnvoyAddress, type Resource, socketAddress, typed } from '../proto/index.ts';
-import type { Instance, Member, ResourceSet, Tiers } from './resource-set.ts';
+import { joinHostPort, SharedResults } from '@lictor/base';
+import { localityTiers, usesHttp2 } from '@lictor/mesh/internal';
+import type { ChainLoadBalancer, ChainTarget, MeshLocality, UpstreamSnapshot } from '@lictor/protocol/internal';
+import { type Cluster, type EnvoyAddress, HTTP_OPTIONS, type Resource, socketAddress, typed } from '../proto/index.ts';
+import type { Instance, Member, ResourceSet, TargetMembers, Tiers } from './resource-set.ts';
 
-const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
+const sharedMembers = new SharedResults<TargetMembers>();
+
 /** Envoy otherwise sends traffic to all instances, the unhealthy ones included, when fewer than half are healthy. */
 export const NO_PANIC = { healthy_panic_threshold: { value: 0 } };
 /**
@@ -106,6 +107,32 @@ export function balancerOptions({ Policy, RingHashConfig: ring, LeastRequestConf
     lb_policy: Policy?.toUpperCase() as Cluster['lb_policy'],
     ring_hash_lb_config: ring && { minimum_ring_size: ring.MinimumRingSize, maximum_ring_size: ring.MaximumRingSize },
     least_request_lb_config: least && { choice_count: least.ChoiceCount && Math.max(2, least.ChoiceCount) },
+  };
+}
+
+/** Returns the function that finds the instances of a cluster in any snapshot of its upstream. All proxies with that cluster share them. */
+export function targetMembers(
+  cluster: string,
+  target: ChainTarget,
+  locality: MeshLocality | null,
+  maxEjectionPercent: number | undefined,
+): (upstream: UpstreamSnapshot) => TargetMembers {
+  return ({ Endpoints: { [target.ID]: healthy = [] }, Unhealthy }) => {
+    const unhealthy = Unhealthy?.[target.ID];
+    const place = target.PrioritizeByLocality && JSON.stringify([target.PrioritizeByLocality, locality]);
+    return sharedMembers.get([cluster, healthy, unhealthy, place, maxEjectionPercent], () => {
+      const members = membersOf(healthy, unhealthy);
+      const tiers = localityTiers(target, members, locality);
+      return {
+        endpoints: { cluster_name: cluster, ...loadAssignment(tiers) },
+        forCluster: {
+          withHostNames: members.every(({ Host }) => isIP(Host) !== 0) ? undefined : tiers,
+          hasHealthy: healthy.length > 0,
+          ejection: ejectionLimits(members, maxEjectionPercent),
+          ejectionWithFailover: ejectionLimits(members, maxEjectionPercent, true),
+        },
+      };
+    });
   };
 }
 

@@ -53,23 +53,14 @@ function* settingsOf({ Service, Registration, Inbound, Mesh, ProxyDefaults, Upst
   for (const { DestinationName, SourceName, Permissions } of Inbound.Intentions) {
     yield* valuesOf(`service-intentions/${DestinationName}`, `Sources[${SourceName}]`, { Permissions });
   }
+  const definitionOf = ({ Definition }: { readonly Definition: unknown }): unknown => Definition;
   for (const { Chain } of Object.values(Upstreams)) {
     for (const node of Object.values(Chain.Nodes)) {
       const service =
         node.Type === 'resolver' ? Chain.Targets[node.Resolver.Target]?.Service : node.Name.replace(/\.default\.default$/, '');
       const source = `service-${node.Type}/${service}`;
-      if (node.Type === 'router')
-        yield* valuesOf(
-          source,
-          'Routes',
-          node.Routes.map(({ Definition }) => Definition),
-        );
-      else if (node.Type === 'splitter')
-        yield* valuesOf(
-          source,
-          'Splits',
-          node.Splits.map(({ Definition }) => Definition),
-        );
+      if (node.Type === 'router') yield* valuesOf(source, 'Routes', node.Routes.map(definitionOf));
+      else if (node.Type === 'splitter') yield* valuesOf(source, 'Splits', node.Splits.map(definitionOf));
       else yield* valuesOf(source, 'LoadBalancer', node.LoadBalancer);
     }
   }

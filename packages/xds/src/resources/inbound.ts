@@ -78,11 +78,7 @@ export function lockedOutCallers({ Intentions, Audit }: InboundSnapshot): Pick<F
 }
 
 export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot): NetworkFilter {
-  const rules = rbacRules(inbound, {
-    trustDomain: set.snapshot.Roots.TrustDomain,
-    datacenter: set.snapshot.Datacenter,
-    subject: 'connections',
-  });
+  const rules = rbacRules(set.snapshot, inbound, 'connections');
   return namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
     stat_prefix: 'connect_authz',
     ...rules,
@@ -174,11 +170,7 @@ function intentionFilters(
   inbound: InboundSnapshot,
   subject: RbacScope['subject'],
 ): readonly HttpFilter[] {
-  const rules = rbacRules(inbound, {
-    trustDomain: set.snapshot.Roots.TrustDomain,
-    datacenter: set.snapshot.Datacenter,
-    subject,
-  });
+  const rules = rbacRules(set.snapshot, inbound, subject);
   const rbac = namedConfig('envoy.filters.http.rbac', 'envoy.extensions.filters.http.rbac.v3.RBAC', rules);
   const tokens = jwtFilters(set, inbound.JwtProviders);
   const joining = joinHeaderLines(inbound.Intentions);

@@ -17,10 +17,18 @@ import {
   type TransportSocket,
 } from '../proto/index.ts';
 import type { ClusterName } from './cluster-names.ts';
-import { addCluster, addDiscoveredCluster, balancerOptions, loadAssignment, membersOf, NO_PANIC, protocolOptions } from './clusters.ts';
+import {
+  addCluster,
+  addDiscoveredCluster,
+  balancerOptions,
+  loadAssignment,
+  membersOf,
+  NO_PANIC,
+  protocolOptions,
+  targetMembers,
+} from './clusters.ts';
 import { readEscapeHatch } from './escape-hatches.ts';
 import type { ResourceSet } from './resource-set.ts';
-import { targetMembers } from './target-members.ts';
 import { backendTls, importTls, outboundTls } from './tls.ts';
 
 /** One upstream of a snapshot, with the names and the clusters that it has in Envoy. */

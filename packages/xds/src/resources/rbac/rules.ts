@@ -8,6 +8,7 @@ import {
   intentionJwtRequirement,
   type IntentionPermission,
   intentionPermission,
+  type ProxySnapshot,
   WILDCARD,
 } from '@lictor/protocol/internal';
 import type { ProtoMessage } from '../../proto/index.ts';
@@ -21,6 +22,7 @@ import { isSoundPath, pathCondition, rawPathCondition } from './paths.ts';
 type Principal = ProtoMessage<'envoy.config.rbac.v3.Principal'>;
 type Policy = ProtoMessage<'envoy.config.rbac.v3.Policy'>;
 type Rbac = ProtoMessage<'envoy.config.rbac.v3.RBAC'>;
+type FilterRules = { readonly rules: Rbac; readonly shadow_rules?: Rbac };
 
 /**
  * Refuses paths with repeated slashes. A listener merges slashes only once a path rule exists, but connections of its previous version get
@@ -42,7 +44,8 @@ interface OrderedRule {
  * is no service of the mesh is denied under either default. Each caller matches at most one policy: that of its name, or the one for all
  * other services of its cluster. In audit mode the shadow rules, which Envoy only reports, hold the intentions as they would be enforced.
  */
-export function rbacRules(inbound: InboundSnapshot, scope: RbacScope): { readonly rules: Rbac; readonly shadow_rules?: Rbac } {
+export function rbacRules({ Roots, Datacenter }: ProxySnapshot, inbound: InboundSnapshot, subject: RbacScope['subject']): FilterRules {
+  const scope = { trustDomain: Roots.TrustDomain, datacenter: Datacenter, subject };
   const strict = allowList(inbound, scope);
   if (inbound.Audit === undefined && !inbound.Intentions.some(isAudited)) return { rules: strict };
   const enforced = { ...inbound, Intentions: inbound.Intentions.filter((intention) => !isAudited(intention)) };

@@ -8,7 +8,7 @@ import {
   type Interceptor,
 } from '@lictor/mesh/internal';
 import type { StrictService } from '@lictor/protocol/internal';
-import { type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
+import { HTTP_OPTIONS, type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
 import { addListener, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
@@ -17,8 +17,6 @@ import { EnvoyUpstream } from '../upstream.ts';
 import { type ChainCase, type ChainChoice, chooseBy, NamedChains } from './chain-matcher.ts';
 import { chooseDestination, destinationInspectors, envoyDestinations } from './destinations.ts';
 import { addPassthroughCluster, ORIGINAL_DESTINATION } from './original-destination.ts';
-
-const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
 /** Adds the listener to which the firewall redirects all connections of a transparent proxy's application. */
 export function* addOutboundListener(set: ResourceSet): Steps {

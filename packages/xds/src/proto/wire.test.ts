@@ -1,6 +1,6 @@
 import { runToEnd } from '@lictor/base';
 import { expect, it } from 'vitest';
-import { encodeMessageInSteps } from './encode-steps.ts';
+import { encodeMessageInSteps } from './wire.ts';
 import { type Listener, RESOURCE_TYPES } from './envoy.ts';
 import { decodeMessage, encodeMessage, typedText } from './messages.ts';
 
