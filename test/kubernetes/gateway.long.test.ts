@@ -313,10 +313,10 @@ describe.runIf(hasKubernetes())('gateways', () => {
   }
 
   function registrationOf(pod: Pod): unknown {
-    const surroundings = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'any', settings: settingsWith() };
+    const inputs = { services: [], node: undefined, holderOf: () => undefined, clusterId: 'any', settings: settingsWith() };
     const { instances, problems } = planPod(
       { ...pod, status: { podIP: '10.1.0.1' } },
-      { ...surroundings, names: new NameTable(surroundings.settings) },
+      { ...inputs, names: new NameTable(inputs.settings) },
     );
     return problems[0] ?? instances[0];
   }

@@ -5,7 +5,7 @@ import { EventRecorder } from './api/events.ts';
 import { Informers } from './api/informer.ts';
 import { contend } from './api/lease.ts';
 import { ControllerMetrics } from './api/metrics.ts';
-import { renewServerCertificate } from './certificates/renewal.ts';
+import { renewServerCertificate } from './certificates/server-certificate.ts';
 import type { AdmissionHandler } from './common/admission.ts';
 import { withInstalledVersion } from './common/compatibility.ts';
 import type { ControllerContext, LeaderTask } from './common/context.ts';

@@ -24,6 +24,9 @@ export type Json<Model> = Model extends Date
       ? { readonly [Key in keyof Model]: Json<Model[Key]> }
       : Model;
 
+/** A value of a schema as the API server stores it, which adds no defaults, so that any field may be absent. */
+export type Sparse<T> = T extends readonly (infer Item)[] ? readonly Sparse<Item>[] : { readonly [Key in keyof T]?: Sparse<T[Key]> };
+
 export type ObjectMeta = Json<V1ObjectMeta> & { readonly name: string };
 
 export interface KubeObject {

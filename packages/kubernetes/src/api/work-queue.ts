@@ -1,18 +1,12 @@
-import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, type Timer } from '@lictor/base';
+import { type Backoff, backoffMs, messageOf, type Timer } from '@lictor/base';
+import type { KubeDeps } from './informer.ts';
 import { isConflict, requestedPauseMs } from './kube-api.ts';
-import type { PartMetrics } from './metrics.ts';
 
 /** Resources that depend on each other may arrive in any order, so the first retries come soon. */
 const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 5000 };
 const DEFAULT_WORKERS = 4;
 
-export interface WorkQueueDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
-  readonly metrics?: PartMetrics;
-}
+export type WorkQueueDeps = Omit<KubeDeps, 'kube'>;
 
 /**
  * Runs a reconciler for each key that may be out of date, until the signal aborts.

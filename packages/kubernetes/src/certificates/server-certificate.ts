@@ -1,10 +1,16 @@
+import { sleep } from '@lictor/base';
 import { Secret } from '@lictor/protocol/internal';
 import type { KubeApi } from '../api/kube-api.ts';
-import type { KubeSecret } from '../api/resources.ts';
+import { type KubeSecret, SECRETS } from '../api/resources.ts';
+import { WorkQueue } from '../api/work-queue.ts';
+import type { ControllerContext } from '../common/context.ts';
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
 import type { Settings } from '../common/settings.ts';
 import { isDue, issueCertificate, type IssueDeps, type KeyPair } from './authority.ts';
 import { encodeData, mustGetSecret, mustGetText, readAuthority } from './secrets.ts';
+
+/** A certificate is due months before it expires, and a change of the values starts a new controller, which looks at once. */
+const CHECK_INTERVAL_MS = 10 * 60_000;
 
 /** The annotation with the names for which the certificate in a Secret was issued, as they were written. */
 const ISSUED_FOR = `${GROUP}/issued-for`;
@@ -51,6 +57,17 @@ export function reasonToRenew(secret: KubeSecret, authority: KeyPair, settings: 
   return isDue(mustGetText(secret, 'tls.crt'), nowMs) ? 'it is due' : undefined;
 }
 
+/** Keeps the certificate in the servers' Secret valid. The kubelet updates their files, and they reload those by themselves. */
+export async function renewServerCertificate(context: ControllerContext): Promise<void> {
+  const { settings, clock, signal } = context;
+  if (!issuesServerCertificate(settings)) return;
+  const queue = new WorkQueue((name) => renewIfDue(name, context), context);
+  while (!signal.aborted) {
+    queue.add(namesOf(settings).serverCertSecret);
+    await sleep(clock, CHECK_INTERVAL_MS, signal).catch(() => undefined);
+  }
+}
+
 function serverNames(settings: Settings): string[] {
   const { release, global } = settings;
   const { server, api, serverTlsName } = namesOf(settings);
@@ -59,4 +76,14 @@ function serverNames(settings: Settings): string[] {
   );
   const { serverAdditionalDNSSANs, serverAdditionalIPSANs } = global.tls;
   return [...new Set([serverTlsName, 'localhost', ...services, ...serverAdditionalDNSSANs, ...serverAdditionalIPSANs])];
+}
+
+async function renewIfDue(name: string, context: ControllerContext): Promise<void> {
+  const { kube, settings, clock, logger } = context;
+  const authority = await readServerAuthority(kube, settings);
+  const current = await kube.get(SECRETS, { namespace: settings.release.namespace, name });
+  const reason = current === undefined ? 'its Secret is missing' : reasonToRenew(current, authority, settings, clock.now());
+  if (reason === undefined) return;
+  await kube.apply(SECRETS, await createServerSecret(authority, settings, context));
+  logger.info("issued the servers' certificate", { reason });
 }

@@ -1,17 +1,15 @@
 import { type Backoff, backoffMs, messageOf, sleep } from '@lictor/base';
-import type { KubeDeps } from '../api/informer.ts';
+import type { WorkQueueDeps } from '../api/work-queue.ts';
 
 /** The time between two comparisons with the servers, which find what a person or a restore has changed there. */
 export const ROUND_MS = 30_000;
 const RETRY_BACKOFF: Backoff = { firstMs: 200, maxMs: 5000 };
 
-type RoundDeps = Omit<KubeDeps, 'kube'>;
-
 /**
  * Runs `round` now and then every `ROUND_MS`, until the signal aborts. A round that fails is repeated sooner, and logged as `failure`.
  * @returns a promise that resolves when the first round has succeeded, and never rejects
  */
-export function repeatRounds(round: (isFirst: boolean) => Promise<void>, failure: string, deps: RoundDeps): Promise<void> {
+export function repeatRounds(round: (isFirst: boolean) => Promise<void>, failure: string, deps: WorkQueueDeps): Promise<void> {
   const { clock, random, logger, signal } = deps;
   const first = Promise.withResolvers<void>();
   const loop = async (): Promise<void> => {
@@ -36,7 +34,7 @@ export function repeatRounds(round: (isFirst: boolean) => Promise<void>, failure
 export async function spreadOverRound(
   keys: ReadonlySet<string>,
   visit: (key: string) => void,
-  { clock, signal }: RoundDeps,
+  { clock, signal }: WorkQueueDeps,
 ): Promise<void> {
   const startedMs = clock.monotonic();
   for (const [position, key] of [...keys].entries()) {

@@ -28,7 +28,7 @@ export class Problem {
 }
 
 /** A condition without its time and generation. */
-export type Verdict = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
+export type DesiredCondition = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 
 export function unsupported(field: string, explanation = 'the gateway does not support this field'): Problem {
   return new Problem('UnsupportedValue', field, explanation);
@@ -39,7 +39,7 @@ export function isProblem(value: unknown): value is Problem {
 }
 
 /** Returns a condition that is true unless there are problems. Its reason is that of the first one. */
-export function verdictOf(type: string, problems: readonly (Problem | undefined)[], messageIfTrue: string): Verdict {
+export function conditionOf(type: string, problems: readonly (Problem | undefined)[], messageIfTrue: string): DesiredCondition {
   const found = problems.filter(isProblem);
   if (found[0] === undefined) return { type, status: 'True', reason: type, message: messageIfTrue };
   return { type, status: 'False', reason: found[0].reason, message: joinMessages(found) };
@@ -50,13 +50,19 @@ export function joinMessages(problems: readonly Problem[]): string {
 }
 
 /** Returns the conditions to store. One whose status stays keeps its time, and those of the types of other controllers stay as they are. */
-export function stamp(verdicts: readonly Verdict[], former: Conditions | undefined, { metadata }: KubeObject, now: string): Condition[] {
+export function stamp(
+  desired: readonly DesiredCondition[],
+  former: Conditions | undefined,
+  { metadata }: KubeObject,
+  now: string,
+): Condition[] {
   const before = former?.conditions ?? [];
-  const own = verdicts.map((verdict) => ({
-    ...verdict,
-    message: verdict.message.slice(0, MAX_MESSAGE_LENGTH),
+  const own = desired.map((condition) => ({
+    ...condition,
+    message: condition.message.slice(0, MAX_MESSAGE_LENGTH),
     observedGeneration: metadata.generation ?? 0,
-    lastTransitionTime: before.find(({ type, status }) => type === verdict.type && status === verdict.status)?.lastTransitionTime ?? now,
+    lastTransitionTime:
+      before.find(({ type, status }) => type === condition.type && status === condition.status)?.lastTransitionTime ?? now,
   }));
   return [...own, ...before.filter(({ type }) => !OWN_TYPES.has(type))];
 }

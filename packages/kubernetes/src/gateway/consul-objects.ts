@@ -1,5 +1,7 @@
 import type { V1ResourceRequirements, V1Toleration } from '@kubernetes/client-node';
-import type { Json, KubeObject } from '../api/resources.ts';
+import type { Infer } from '@lictor/protocol/internal';
+import type { Json, KubeObject, Sparse } from '../api/resources.ts';
+import type { meshService, retryFilter, timeoutFilter } from './definitions.ts';
 import type { Conditions, Labels, ParentReference } from './objects.ts';
 
 // These are the fields that Lictor reads of the kinds with which consul-k8s extends the Gateway API.
@@ -18,26 +20,12 @@ export interface ClassParameters {
   readonly metrics?: { readonly enabled?: boolean; readonly port?: number; readonly path?: string };
 }
 
-export interface GatewayClassConfig extends KubeObject {
-  readonly spec?: ClassParameters;
-}
+export type GatewayClassConfig = KubeObject & { readonly spec?: ClassParameters };
 
-export interface MeshServiceResource extends KubeObject {
-  readonly spec?: { readonly name?: string; readonly peer?: string };
-}
-
-export interface RouteRetryFilter extends KubeObject {
-  readonly spec?: {
-    readonly numRetries?: number;
-    readonly retryOn?: readonly string[];
-    readonly retryOnStatusCodes?: readonly number[];
-    readonly retryOnConnectFailure?: boolean;
-  };
-}
-
-export interface RouteTimeoutFilter extends KubeObject {
-  readonly spec?: { readonly requestTimeout?: string; readonly idleTimeout?: string };
-}
+type WithSpec<Spec> = KubeObject & { readonly spec?: Sparse<Infer<Spec>> };
+export type MeshServiceResource = WithSpec<typeof meshService>;
+export type RouteRetryFilter = WithSpec<typeof retryFilter>;
+export type RouteTimeoutFilter = WithSpec<typeof timeoutFilter>;
 
 interface JwtDemand {
   readonly jwt?: { readonly providers?: readonly unknown[] };

@@ -30,7 +30,9 @@ const policy = object({
   override: object({ jwt }),
   default: object({ jwt }),
 });
-const retryFilter = object({
+export const meshService = object({ name: string(), peer: string() });
+export const timeoutFilter = object({ requestTimeout: string(), idleTimeout: string() });
+export const retryFilter = object({
   numRetries: integer(0),
   retryOn: list(string()),
   retryOnStatusCodes: list(integer(100, 599)),
@@ -45,9 +47,9 @@ export function createGatewayDefinitions(): Definition[] {
   return [
     define('GatewayClassConfig', 'gatewayclassconfigs', classConfig, true),
     define('GatewayPolicy', 'gatewaypolicies', policy),
-    define('MeshService', 'meshservices', object({ name: string(), peer: string() })),
+    define('MeshService', 'meshservices', meshService),
     define('RouteAuthFilter', 'routeauthfilters', object({ jwt })),
     define('RouteRetryFilter', 'routeretryfilters', retryFilter),
-    define('RouteTimeoutFilter', 'routetimeoutfilters', object({ requestTimeout: string(), idleTimeout: string() })),
+    define('RouteTimeoutFilter', 'routetimeoutfilters', timeoutFilter),
   ];
 }

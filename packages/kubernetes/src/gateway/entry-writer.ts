@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Steps } from '@lictor/base';
 import type { ConfigEntryKind } from '@lictor/protocol/internal';
-import { EntryKeeper, type EntryKeeperDeps, type EntryOutcome } from '../resources/entry-keeper.ts';
-import { entryKeyOf, type EntryName, type EntryOwner, type EntryWish } from '../resources/entry-plan.ts';
+import { EntryReconciler, type EntryReconcilerDeps, type EntryOutcome } from '../resources/entry-reconciler.ts';
+import { entryKeyOf, type EntryName, type EntryOwner, type DesiredEntry } from '../resources/entry-plan.ts';
 import { type GatewayEntry, NO_BACKEND, type WantedEntry } from './entries.ts';
 
 const KINDS: readonly ConfigEntryKind[] = ['api-gateway', 'http-route', 'tcp-route', 'inline-certificate'];
@@ -15,15 +15,15 @@ const KINDS: readonly ConfigEntryKind[] = ['api-gateway', 'http-route', 'tcp-rou
  */
 export class EntryWriter {
   readonly #owner: EntryOwner;
-  readonly #deps: EntryKeeperDeps;
+  readonly #deps: EntryReconcilerDeps;
   readonly #onOutcome: () => void;
-  #keepers: { readonly own: EntryKeeper; readonly shared: EntryKeeper } | undefined;
+  #reconcilers: { readonly own: EntryReconciler; readonly shared: EntryReconciler } | undefined;
   #wanted: ReadonlyMap<string, WantedEntry> = new Map();
   readonly #attempts = new Map<string, { readonly entry: unknown; readonly outcome: EntryOutcome }>();
   /** The entries that wait for others. Each outcome leads to a new plan, with which they are tried again. */
   readonly #deferred = new Map<string, EntryName>();
 
-  constructor(owner: EntryOwner, deps: EntryKeeperDeps, onOutcome: () => void) {
+  constructor(owner: EntryOwner, deps: EntryReconcilerDeps, onOutcome: () => void) {
     this.#owner = owner;
     this.#deps = deps;
     this.#onOutcome = onOutcome;
@@ -33,7 +33,7 @@ export class EntryWriter {
   *want(entries: ReadonlyMap<string, WantedEntry>): Steps {
     const before = this.#wanted;
     this.#wanted = entries;
-    const { own, shared } = (this.#keepers ??= this.#createKeepers());
+    const { own, shared } = (this.#reconcilers ??= this.#createReconcilers());
     const due = [...this.#deferred.values(), ...[...before].filter(([key]) => !entries.has(key)).map(([, { entry }]) => entry)];
     this.#deferred.clear();
     for (const [key, { entry }] of entries) {
@@ -48,20 +48,23 @@ export class EntryWriter {
     return isDeepStrictEqual(attempt?.entry, entry) ? attempt?.outcome : undefined;
   }
 
-  #createKeepers(): { own: EntryKeeper; shared: EntryKeeper } {
-    const report = (name: EntryName, outcome: EntryOutcome, { entry }: EntryWish): void => this.#record(name, entry, outcome);
-    const wishFor = (name: EntryName): EntryWish | undefined => this.#wishFor(name);
-    // The custom resources' keepers delete every entry of their kinds that no resource stands for, so these have another owner.
+  #createReconcilers(): { own: EntryReconciler; shared: EntryReconciler } {
+    const report = (name: EntryName, outcome: EntryOutcome, { entry }: DesiredEntry): void => this.#record(name, entry, outcome);
+    const desiredEntry = (name: EntryName): DesiredEntry | undefined => this.#desiredEntry(name);
+    // The custom resources' reconcilers delete every entry of their kinds that no resource stands for, so these have another owner.
     const owner = { ...this.#owner, clusterId: `${this.#owner.clusterId}/gateways` };
-    const wishForShared = (name: EntryName): EntryWish | undefined =>
-      name.Kind !== NO_BACKEND.Kind || name.Name === NO_BACKEND.Name ? wishFor(name) : undefined;
+    const desiredSharedEntry = (name: EntryName): DesiredEntry | undefined =>
+      name.Kind !== NO_BACKEND.Kind || name.Name === NO_BACKEND.Name ? desiredEntry(name) : undefined;
     return {
-      own: new EntryKeeper({ kinds: KINDS, owner: this.#owner, wishFor, report }, this.#deps),
-      shared: new EntryKeeper({ kinds: [NO_BACKEND.Kind, 'service-router'], owner, wishFor: wishForShared, report }, this.#deps),
+      own: new EntryReconciler({ kinds: KINDS, owner: this.#owner, desiredEntry, report }, this.#deps),
+      shared: new EntryReconciler(
+        { kinds: [NO_BACKEND.Kind, 'service-router'], owner, desiredEntry: desiredSharedEntry, report },
+        this.#deps,
+      ),
     };
   }
 
-  #wishFor(name: EntryName): EntryWish | undefined {
+  #desiredEntry(name: EntryName): DesiredEntry | undefined {
     const key = entryKeyOf(name);
     const wanted = this.#wanted.get(key);
     const couldBeNeeded = name.Kind === 'inline-certificate' || name.Kind === NO_BACKEND.Kind;

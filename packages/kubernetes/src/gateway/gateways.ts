@@ -84,7 +84,7 @@ function checkSets(view: View, sets: readonly ListenerSet[], place: ListenerPlac
       if (listener.conflict === undefined) rivals.push(spec);
       return listener;
     });
-    const invalid = listeners.every(({ closure }) => closure) ? listeners[0]?.closure : undefined;
+    const invalid = listeners.every(({ closedReason }) => closedReason) ? listeners[0]?.closedReason : undefined;
     return { object: set, listeners, refusal: invalid?.because('ListenersNotValid') };
   });
 }

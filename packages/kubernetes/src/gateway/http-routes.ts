@@ -1,11 +1,21 @@
-import type { HttpRouteRule } from '@lictor/mesh/internal';
+import { type HttpRouteRule, quoteRegex } from '@lictor/mesh/internal';
 import { type Backend, resolveBackend, UNRESOLVED } from './backends.ts';
 import { isProblem, type Problem, unsupported } from './conditions.ts';
 import { type EntryFilters, noFilters, translateFilters, withRetry, withRewrite, withTimeouts } from './http-filters.ts';
 import { type RankedMatch, translateMatch } from './http-matches.ts';
-import { type BackendReference, type HttpRoute, type HttpRule, namespaceOf } from './objects.ts';
+import {
+  type BackendReference,
+  type GrpcMatch,
+  type GrpcRoute,
+  type HttpMatch,
+  type HttpRoute,
+  type HttpRule,
+  namespaceOf,
+} from './objects.ts';
 import type { Referrer } from './references.ts';
 import type { View } from './view.ts';
+
+const ANY_NAME = '[^/]+';
 
 /** What is wrong with the rules of a route, whichever parents it has. */
 export interface RuleFindings {
@@ -47,6 +57,16 @@ export function translateHttpRoute(view: View, route: HttpRoute, kind: 'HTTPRout
     unresolved: problems.filter((problem) => !isUnsupported(problem)),
     hasUsableRule: translated.some((each) => !each.problems.some(isUnsupported)),
   };
+}
+
+/** Returns the HTTPRoute that takes the same calls. Its rules have no timeout, because a call brings its own deadline and may be a stream. */
+export function asHttpRoute({ spec, ...route }: GrpcRoute): HttpRoute {
+  const rules = (spec.rules ?? []).map(({ matches = [], ...rule }) => ({
+    ...rule,
+    matches: matches.map(({ method, headers = [] }) => ({ path: grpcPathOf(method), headers })),
+    timeouts: { request: '0s' },
+  }));
+  return { ...route, spec: { ...spec, rules } };
 }
 
 function translateRule(view: View, from: Referrer, rule: HttpRule, field: string): { rules: RankedRule[]; problems: Problem[] } {
@@ -125,4 +145,12 @@ function servicesOf(backends: readonly WeightedBackend[]): HttpRouteRule['Servic
 
 function isUnsupported({ reason }: Problem): boolean {
   return reason === 'UnsupportedValue';
+}
+
+/** The path of a call is `/SERVICE/METHOD`. */
+function grpcPathOf({ type = 'Exact', service, method }: GrpcMatch['method'] = {}): NonNullable<HttpMatch['path']> {
+  const patternOf = (part: string | undefined): string => (part ? `(?:${part.replaceAll(/^\^|\$$/g, '')})` : ANY_NAME);
+  if (type !== 'Exact') return { type, value: `/${patternOf(service)}/${patternOf(method)}` };
+  if (!method) return { type: 'PathPrefix', value: `/${service ?? ''}` };
+  return service ? { type, value: `/${service}/${method}` } : { type: 'RegularExpression', value: `/${ANY_NAME}/${quoteRegex(method)}` };
 }

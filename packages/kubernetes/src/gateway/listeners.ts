@@ -39,7 +39,7 @@ export interface CheckedListener {
   readonly conflict: Problem | undefined;
   readonly unresolved: readonly Problem[];
   /** Why the listener serves nothing: it is not accepted, or it lacks a certificate. */
-  readonly closure: Problem | undefined;
+  readonly closedReason: Problem | undefined;
 }
 
 export function checkListener(view: View, spec: Listener, { gateway, set, rivals, reservedPorts }: ListenerPlace): CheckedListener {
@@ -76,7 +76,7 @@ export function checkListener(view: View, spec: Listener, { gateway, set, rivals
     refusal,
     conflict,
     unresolved: [...resolved.filter(isProblem), ...clientCas.unresolved, ...wrongKinds],
-    closure: refusal ?? resolved.find(isProblem),
+    closedReason: refusal ?? resolved.find(isProblem),
   };
 }
 

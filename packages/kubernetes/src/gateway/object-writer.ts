@@ -39,7 +39,7 @@ export class ObjectWriter {
     return this.#refusals.get(writeKeyOf(kind, name));
   }
 
-  /** An object that is wanted is in every plan. It is written again when the wish or the stored object has changed. */
+  /** An object that is wanted is in every plan. It is written again when the desired state or the stored object has changed. */
   #isDone(key: string, write: Write): boolean {
     const done = this.#done.get(key);
     return done !== undefined && done.versions.includes(this.#versionOf(write)) && isDeepStrictEqual(done.write, write);

@@ -1,16 +1,20 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
 import { keyOf } from '../api/resources.ts';
 import { byAge } from '../pods/objects.ts';
-import { type Attachment, attach, parentsAmong } from './attachment.ts';
-import { unsupported } from './conditions.ts';
+import { attach, type Attachment, parentsAmong } from './attachment.ts';
+import { type Backend, resolveBackend } from './backends.ts';
+import { isProblem, unsupported } from './conditions.ts';
 import type { CheckedGateway } from './gateways.ts';
-import { asHttpRoute } from './grpc-routes.ts';
-import { type TranslatedHttpRoute, translateHttpRoute } from './http-routes.ts';
+import { asHttpRoute, type RuleFindings, type TranslatedHttpRoute, translateHttpRoute } from './http-routes.ts';
 import type { CheckedListener } from './listeners.ts';
 import { attachToService, type ServiceAttachment, serviceParentsOf } from './mesh-routes.ts';
-import type { Route, RouteKind } from './objects.ts';
-import { type TranslatedTcpRoute, translateTcpRoute } from './tcp-routes.ts';
+import { namespaceOf, type Route, type RouteKind } from './objects.ts';
 import type { Kinds, View } from './view.ts';
+
+interface TranslatedTcpRoute extends RuleFindings {
+  /** Undefined when connections shall be refused. */
+  readonly service: Backend | undefined;
+}
 
 type Translated = TranslatedHttpRoute | TranslatedTcpRoute;
 
@@ -64,5 +68,22 @@ function claim(attachment: Attachment, route: Route, owners: Map<CheckedListener
     ...attachment,
     listeners,
     refusal: unsupported(attachment.field, `the older TCPRoute ${keyOf(rival.metadata)} has the listener`),
+  };
+}
+
+function translateTcpRoute(view: View, route: Route, kind: 'TCPRoute' | 'TLSRoute'): TranslatedTcpRoute {
+  const referrer = { kind, namespace: namespaceOf(route) };
+  const backends = (route.spec.rules ?? []).flatMap(({ backendRefs = [] }, rule) =>
+    backendRefs.map((reference, at) => {
+      const field = `spec.rules[${rule}].backendRefs[${at}]`;
+      return { field, isUsed: reference.weight !== 0, service: resolveBackend(view, referrer, reference, field) };
+    }),
+  );
+  const [first, second] = backends.filter(({ isUsed }) => isUsed);
+  return {
+    service: second !== undefined || isProblem(first?.service) ? undefined : first?.service,
+    unsupported: second === undefined ? [] : [unsupported(second.field, `a ${kind} can have only one backend with a weight`)],
+    unresolved: backends.map(({ service }) => service).filter(isProblem),
+    hasUsableRule: second === undefined,
   };
 }

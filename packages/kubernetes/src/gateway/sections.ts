@@ -53,8 +53,8 @@ function hasValidName({ serverName }: Section): boolean {
   return serverName === EVERY_HOST || isServerName(serverName);
 }
 
-function isOpen({ closure }: CheckedListener): boolean {
-  return closure === undefined;
+function isOpen({ closedReason }: CheckedListener): boolean {
+  return closedReason === undefined;
 }
 
 /** A route serves no host through one listener that belongs to a more specific listener. */

@@ -3,7 +3,7 @@ import type { Service } from '../api/resources.ts';
 import type { ObjectProblem } from '../common/problems.ts';
 import { checkPolicy, findTargetProblem, servicesOfPolicy } from './backend-tls.ts';
 import { CONTROLLER_NAME, isOwnClass, parametersOf } from './classes.ts';
-import { isProblem, joinMessages, Problem, stamp, unsupported, type Verdict, verdictOf } from './conditions.ts';
+import { isProblem, joinMessages, Problem, stamp, unsupported, type DesiredCondition, conditionOf } from './conditions.ts';
 import { findJwtDemand, type GatewayPolicy, JWT_UNSUPPORTED, type RouteAuthFilter } from './consul-objects.ts';
 import { MESH_FEATURES } from './features.ts';
 import { allListenersOf, type CheckedGateway, type CheckedListenerSet } from './gateways.ts';
@@ -41,13 +41,13 @@ export interface Progress {
 }
 
 export function classStatusOf(view: View, gatewayClass: GatewayClass, now: string): Conditions {
-  const accepted = verdictOf('Accepted', [parametersOf(view, gatewayClass)].filter(isProblem), 'Lictor runs the Gateways of this class');
+  const accepted = conditionOf('Accepted', [parametersOf(view, gatewayClass)].filter(isProblem), 'Lictor runs the Gateways of this class');
   return { conditions: stamp([accepted], gatewayClass.status, gatewayClass, now) };
 }
 
 export function meshStatusOf(mesh: GatewayClass, now: string): object {
   const refusal = mesh.spec.parametersRef && new Problem('InvalidParameters', 'spec.parametersRef', 'the mesh has no parameters');
-  const accepted = verdictOf('Accepted', [refusal], 'Lictor serves the routes of the Services in its mesh');
+  const accepted = conditionOf('Accepted', [refusal], 'Lictor serves the routes of the Services in its mesh');
   return { conditions: stamp([accepted], mesh.status, mesh, now), supportedFeatures: MESH_FEATURES };
 }
 
@@ -57,23 +57,23 @@ export function jwtStatusOf(kind: 'GatewayPolicy' | 'RouteAuthFilter', object: G
     kind === 'GatewayPolicy' ? findForeignTarget(object) : undefined,
     field ? unsupported(field, JWT_UNSUPPORTED) : undefined,
   ];
-  return { conditions: stamp([verdictOf('Accepted', problems, 'it demands nothing')], object.status, object, now) };
+  return { conditions: stamp([conditionOf('Accepted', problems, 'it demands nothing')], object.status, object, now) };
 }
 
 export function gatewayStatusOf(gateway: CheckedGateway, routes: RoutesByListener, progress: Progress, now: string): GatewayStatus {
   const { object, sets, backendCertificate, refusal } = gateway;
   const listeners = allListenersOf(gateway);
   const addresses = addressesOf(progress.service);
-  const invalid = refusal ?? (listeners.every(({ closure }) => closure) ? listeners[0]?.closure : undefined);
+  const invalid = refusal ?? (listeners.every(({ closedReason }) => closedReason) ? listeners[0]?.closedReason : undefined);
   const noAddress = new Problem('AddressNotAssigned', `Service ${object.metadata.name}`, 'it has no address from a load balancer yet');
   const obstacles = [invalid?.because('Invalid') ?? progress.obstacle ?? (addresses.length === 0 ? noAddress : undefined)];
-  const verdicts = [acceptanceOf(gateway, 'Gateway'), verdictOf('Programmed', obstacles, 'the gateway is running')];
-  if (backendCertificate !== undefined) verdicts.push(verdictOf('ResolvedRefs', [backendCertificate].filter(isProblem), RESOLVED));
+  const desired = [acceptanceOf(gateway, 'Gateway'), conditionOf('Programmed', obstacles, 'the gateway is running')];
+  if (backendCertificate !== undefined) desired.push(conditionOf('ResolvedRefs', [backendCertificate].filter(isProblem), RESOLVED));
   // Definitions without ListenerSets would drop the count.
   const hasSets = object.spec.allowedListeners !== undefined || object.status?.attachedListenerSets !== undefined;
   return {
     addresses,
-    conditions: stamp(verdicts, object.status, object, now),
+    conditions: stamp(desired, object.status, object, now),
     listeners: listenerStatusesOf(gateway, refusal, routes, progress, now),
     ...(hasSets && { attachedListenerSets: sets.filter((set) => (set.refusal ?? refusal) === undefined).length }),
   };
@@ -87,7 +87,7 @@ export function listenerSetStatusOf(
   now: string,
 ): GatewayStatus {
   const refusal = set.refusal ?? gateway.refusal?.because('ParentNotAccepted');
-  const programmed = verdictOf('Programmed', [refusal ?? progress.obstacle?.because('Pending')], 'the gateway has the listeners');
+  const programmed = conditionOf('Programmed', [refusal ?? progress.obstacle?.because('Pending')], 'the gateway has the listeners');
   return {
     conditions: stamp([acceptanceOf({ ...set, refusal }, 'ListenerSet'), programmed], set.object.status, set.object, now),
     listeners: listenerStatusesOf(set, gateway.refusal, routes, progress, now),
@@ -108,7 +108,7 @@ function listenerStatusesOf(
       name,
       supportedKinds: listener.routeKinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
       attachedRoutes: [...(routes.get(listener) ?? [])].filter(({ hasUsableRule }) => hasUsableRule).length,
-      conditions: stamp(listenerVerdictsOf(listener, ofGateway, progress), former, object, now),
+      conditions: stamp(listenerConditionsOf(listener, ofGateway, progress), former, object, now),
     };
   });
 }
@@ -118,11 +118,11 @@ export function policyStatusOf(view: View, policy: BackendTlsPolicy, gateways: r
   const before = policy.status?.ancestors ?? [];
   const { tls, unresolved } = checkPolicy(view, policy);
   const refusals = [...servicesOfPolicy(policy).map((target) => findTargetProblem(view, policy, target)), ...[tls].filter(isProblem)];
-  const verdicts = [verdictOf('Accepted', refusals, 'the gateway connects by TLS'), verdictOf('ResolvedRefs', unresolved, RESOLVED)];
+  const desired = [conditionOf('Accepted', refusals, 'the gateway connects by TLS'), conditionOf('ResolvedRefs', unresolved, RESOLVED)];
   const own = gateways.map((gateway) => {
     const ancestorRef = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(gateway), name: gateway.metadata.name };
     const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.ancestorRef, ancestorRef));
-    return { ancestorRef, controllerName: CONTROLLER_NAME, conditions: stamp(verdicts, former, policy, now) };
+    return { ancestorRef, controllerName: CONTROLLER_NAME, conditions: stamp(desired, former, policy, now) };
   });
   return { ancestors: replaceOwn(before, own).slice(0, MAX_ANCESTORS) };
 }
@@ -134,7 +134,7 @@ export function routeStatusOf(route: Route, checked: CheckedRoute | undefined, n
     checked &&
     [...checked.attachments, ...checked.services].map((attachment) => {
       const former = before.find((each) => isOwn(each) && isDeepStrictEqual(each.parentRef, attachment.reference));
-      const conditions = stamp(routeVerdictsOf(checked, attachment), former, route, now);
+      const conditions = stamp(routeConditionsOf(checked, attachment), former, route, now);
       return { parentRef: attachment.reference, controllerName: CONTROLLER_NAME, conditions };
     });
   return { parents: replaceOwn(before, own ?? []) };
@@ -169,34 +169,37 @@ function isOwn({ controllerName }: { readonly controllerName: string }): boolean
   return controllerName === CONTROLLER_NAME;
 }
 
-function acceptanceOf({ refusal, listeners }: CheckedGateway | CheckedListenerSet, kind: string): Verdict {
+function acceptanceOf({ refusal, listeners }: CheckedGateway | CheckedListenerSet, kind: string): DesiredCondition {
   const invalid = listeners.map((listener) => listener.refusal).filter(isProblem);
-  if (refusal !== undefined || invalid.length === 0) return verdictOf('Accepted', [refusal], `the ${kind} is valid`);
+  if (refusal !== undefined || invalid.length === 0) return conditionOf('Accepted', [refusal], `the ${kind} is valid`);
   const status = invalid.length < listeners.length ? 'True' : 'False';
   return { type: 'Accepted', status, reason: 'ListenersNotValid', message: joinMessages(invalid) };
 }
 
-function listenerVerdictsOf(listener: CheckedListener, ofGateway: Problem | undefined, { obstacle }: Progress): Verdict[] {
-  const { refusal, conflict, unresolved, closure, isOfSet } = listener;
-  const invalid = (isOfSet ? conflict : undefined) ?? (closure ?? ofGateway)?.because('Invalid');
+function listenerConditionsOf(listener: CheckedListener, ofGateway: Problem | undefined, { obstacle }: Progress): DesiredCondition[] {
+  const { refusal, conflict, unresolved, closedReason, isOfSet } = listener;
+  const invalid = (isOfSet ? conflict : undefined) ?? (closedReason ?? ofGateway)?.because('Invalid');
   return [
-    verdictOf('Accepted', [refusal], 'the listener is valid'),
+    conditionOf('Accepted', [refusal], 'the listener is valid'),
     conflict === undefined
       ? { type: 'Conflicted', status: 'False', reason: 'NoConflicts', message: 'the listener differs from all others' }
       : { type: 'Conflicted', status: 'True', reason: conflict.reason, message: conflict.message },
-    verdictOf('ResolvedRefs', unresolved, RESOLVED),
-    verdictOf('Programmed', [invalid ?? obstacle?.because('Pending')], 'the gateway has the listener'),
+    conditionOf('ResolvedRefs', unresolved, RESOLVED),
+    conditionOf('Programmed', [invalid ?? obstacle?.because('Pending')], 'the gateway has the listener'),
   ];
 }
 
-function routeVerdictsOf(route: CheckedRoute, { refusal, unresolved = [] }: Pick<ServiceAttachment, 'refusal' | 'unresolved'>): Verdict[] {
+function routeConditionsOf(
+  route: CheckedRoute,
+  { refusal, unresolved = [] }: Pick<ServiceAttachment, 'refusal' | 'unresolved'>,
+): DesiredCondition[] {
   const refusals = [refusal, ...(route.hasUsableRule ? [] : route.unsupported)];
-  const accepted = verdictOf('Accepted', refusals, 'the route is attached');
-  const verdicts = [accepted, verdictOf('ResolvedRefs', [...route.unresolved, ...unresolved], RESOLVED)];
-  if (accepted.status === 'False' || route.unsupported.length === 0) return verdicts;
+  const accepted = conditionOf('Accepted', refusals, 'the route is attached');
+  const desired = [accepted, conditionOf('ResolvedRefs', [...route.unresolved, ...unresolved], RESOLVED)];
+  if (accepted.status === 'False' || route.unsupported.length === 0) return desired;
   // The specification prescribes the first words.
   const message = `Dropped Rule: ${joinMessages(route.unsupported)}`;
-  return [...verdicts, { type: 'PartiallyInvalid', status: 'True', reason: 'UnsupportedValue', message }];
+  return [...desired, { type: 'PartiallyInvalid', status: 'True', reason: 'UnsupportedValue', message }];
 }
 
 function addressesOf(service: Service | undefined): NonNullable<GatewayStatus['addresses']> {

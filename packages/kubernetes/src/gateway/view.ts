@@ -11,7 +11,7 @@ import type {
 } from '../api/resources.ts';
 import type { NameTable } from '../identity/name-table.ts';
 import type { Installation } from '../inject/dataplane-container.ts';
-import type { EntryOutcome } from '../resources/entry-keeper.ts';
+import type { EntryOutcome } from '../resources/entry-reconciler.ts';
 import type {
   GatewayClassConfig,
   GatewayPolicy,

@@ -1,10 +1,10 @@
-import { isIdentityName } from '@lictor/mesh/internal';
+import { isIdentityName, SIDECAR_SUFFIX } from '@lictor/mesh/internal';
 import type { ServiceKind } from '@lictor/protocol/internal';
 import type { Settings } from '../common/settings.ts';
 
 export type GatewayKind = Exclude<ServiceKind, '' | 'connect-proxy'>;
 
-/** The wish of a pod to have a name in the mesh. */
+/** A pod's request for a name in the mesh. */
 export interface Claim {
   readonly name: string;
   readonly namespace: string;
@@ -12,8 +12,6 @@ export interface Claim {
   readonly account: string;
   readonly gateway?: GatewayKind | undefined;
 }
-
-export const SIDECAR_SUFFIX = '-sidecar-proxy';
 
 /** Returns why no pod may have this name, if that is so. */
 export function problemOfName(name: string, { global }: Settings): string | undefined {

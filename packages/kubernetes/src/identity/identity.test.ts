@@ -72,12 +72,12 @@ describe('a name of the mesh', () => {
   it('stays with its first namespace through the grace time, and passes to the one that has waited longest', () => {
     const name = new MeshName(false, undefined);
     for (const claim of [a, b, c]) name.add(claim, `${claim.namespace}/pod`);
-    expect([name.holder, name.rightful, name.refusedPods]).toEqual(['a', [a], ['b/pod', 'c/pod']]);
+    expect([name.holder, name.holderClaims, name.refusedPods]).toEqual(['a', [a], ['b/pod', 'c/pod']]);
     name.remove(a, 'a/pod', 1000);
     name.expire(1000 + GRACE_MS - 1);
-    expect(name.rightful).toEqual([a]);
+    expect(name.holderClaims).toEqual([a]);
     name.expire(1000 + GRACE_MS);
-    expect([name.holder, name.rightful]).toEqual(['a', []]);
+    expect([name.holder, name.holderClaims]).toEqual(['a', []]);
     name.handOver();
     expect([name.holder, name.grant(b), name.grant(b), name.refusedPods]).toEqual(['b', ['b/pod'], [], ['c/pod']]);
   });
@@ -94,7 +94,7 @@ describe('a name of the mesh', () => {
   it('has no holder when it is shared', () => {
     const name = new MeshName(true, 'c');
     for (const claim of [a, b]) name.add(claim, 'pod');
-    expect([name.holder, name.rightful, name.refusedPods]).toEqual([undefined, [a, b], []]);
+    expect([name.holder, name.holderClaims, name.refusedPods]).toEqual([undefined, [a, b], []]);
   });
 });
 

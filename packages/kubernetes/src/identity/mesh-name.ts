@@ -3,7 +3,7 @@ import type { Claim } from './claim.ts';
 /** How long a claim outlasts its last pod, so that a rollout that first stops all pods does not free their name. */
 export const GRACE_MS = 5 * 60_000;
 
-interface Standing {
+interface ClaimState {
   readonly claim: Claim;
   readonly pods: Set<string>;
   /** When a pod last left. It counts only while there is none. */
@@ -14,12 +14,12 @@ interface Standing {
 /**
  * The claims to one name of the mesh, and the namespace that holds it.
  *
- * 1. The first namespace that claims a free name holds it. A shared name has no holder, and all its claims are rightful.
+ * 1. The first namespace that claims a free name holds it. A shared name has no holder, and all its claims may be granted.
  * 2. The holder changes only by `handOver`, to the namespace whose pods have waited longest.
  */
 export class MeshName {
   readonly #isShared: boolean;
-  readonly #standings = new Map<string, Standing>();
+  readonly #states = new Map<string, ClaimState>();
   #holder: string | undefined;
 
   constructor(isShared: boolean, holder: string | undefined) {
@@ -32,8 +32,8 @@ export class MeshName {
   }
 
   /** Returns the claims that may be granted, with those in their grace time. */
-  get rightful(): Claim[] {
-    return [...this.#standings.values()].map(({ claim }) => claim).filter((claim) => this.#isRightful(claim));
+  get holderClaims(): Claim[] {
+    return [...this.#states.values()].map(({ claim }) => claim).filter((claim) => this.#isHolderClaim(claim));
   }
 
   /** Returns the pods of other namespaces than the holder's. */
@@ -45,46 +45,46 @@ export class MeshName {
   add(claim: Claim, pod: string): boolean {
     const isFree = !this.#isShared && this.#holder === undefined;
     if (isFree) this.#holder = claim.namespace;
-    const known = this.#standings.get(keyOfClaim(claim));
-    if (known === undefined) this.#standings.set(keyOfClaim(claim), { claim, pods: new Set([pod]), leftAtMs: 0, isGranted: false });
+    const known = this.#states.get(keyOfClaim(claim));
+    if (known === undefined) this.#states.set(keyOfClaim(claim), { claim, pods: new Set([pod]), leftAtMs: 0, isGranted: false });
     else known.pods.add(pod);
     return isFree || known === undefined;
   }
 
   remove(claim: Claim, pod: string, nowMs: number): void {
-    const standing = this.#standings.get(keyOfClaim(claim));
-    if (standing?.pods.delete(pod) === true) standing.leftAtMs = nowMs;
+    const state = this.#states.get(keyOfClaim(claim));
+    if (state?.pods.delete(pod) === true) state.leftAtMs = nowMs;
   }
 
   /** Forgets the claims whose grace time is over. */
   expire(nowMs: number): void {
-    for (const [key, { pods, leftAtMs }] of this.#standings) {
-      if (pods.size === 0 && nowMs - leftAtMs >= GRACE_MS) this.#standings.delete(key);
+    for (const [key, { pods, leftAtMs }] of this.#states) {
+      if (pods.size === 0 && nowMs - leftAtMs >= GRACE_MS) this.#states.delete(key);
     }
   }
 
   isGranted(claim: Claim): boolean {
-    return this.#standings.get(keyOfClaim(claim))?.isGranted ?? false;
+    return this.#states.get(keyOfClaim(claim))?.isGranted ?? false;
   }
 
   /** Notes that pods can log in with the claim, and returns those that have waited for it. */
   grant(claim: Claim): string[] {
-    const standing = this.#standings.get(keyOfClaim(claim));
-    if (standing === undefined || standing.isGranted) return [];
-    standing.isGranted = true;
-    return [...standing.pods];
+    const state = this.#states.get(keyOfClaim(claim));
+    if (state === undefined || state.isGranted) return [];
+    state.isGranted = true;
+    return [...state.pods];
   }
 
-  /** Ends the holder's tenure. The name is then free, unless pods wait for it. */
+  /** Takes the name from its holder. The name is then free, unless pods wait for it. */
   handOver(): void {
     this.#holder = this.#waiting()[0]?.claim.namespace;
   }
 
-  #waiting(): Standing[] {
-    return [...this.#standings.values()].filter(({ claim, pods }) => pods.size > 0 && !this.#isRightful(claim));
+  #waiting(): ClaimState[] {
+    return [...this.#states.values()].filter(({ claim, pods }) => pods.size > 0 && !this.#isHolderClaim(claim));
   }
 
-  #isRightful({ namespace }: Claim): boolean {
+  #isHolderClaim({ namespace }: Claim): boolean {
     return this.#isShared || namespace === this.#holder;
   }
 }

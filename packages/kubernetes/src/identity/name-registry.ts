@@ -16,7 +16,7 @@ export interface RegistryOptions {
   /** Resolves when the auth method exists. It is undefined without ACLs. */
   readonly authMethod: Promise<void> | undefined;
   /** Is called with the key of a pod when the answer to one of its claims may have changed. */
-  readonly onVerdict: (pod: string) => void;
+  readonly onClaimChange: (pod: string) => void;
 }
 
 /** Decides which namespace holds each name of the mesh, records that on the servers, and lets the holder's pods log in. */
@@ -124,15 +124,15 @@ export class NameRegistry {
     const nowMs = this.#context.clock.monotonic();
     name.expire(nowMs);
     if (nowMs >= this.#keepsAllUntilMs) {
-      await this.#rules?.prune(key, name.rightful);
-      if (name.rightful.length === 0) await this.#release(key, name);
+      await this.#rules?.prune(key, name.holderClaims);
+      if (name.holderClaims.length === 0) await this.#release(key, name);
     }
-    const claims = name.rightful;
+    const claims = name.holderClaims;
     await this.#holders.set(key, name.holder ?? '');
     const granted = (await this.#rules?.grant(key, claims)) ?? claims;
     // Refused pods are told again, because Kubernetes forgets their events.
-    for (const pod of [...granted.flatMap((claim) => name.grant(claim)), ...name.refusedPods]) this.#options.onVerdict(pod);
-    if (name.holder === undefined && name.rightful.length === 0) this.#names.delete(key);
+    for (const pod of [...granted.flatMap((claim) => name.grant(claim)), ...name.refusedPods]) this.#options.onClaimChange(pod);
+    if (name.holder === undefined && name.holderClaims.length === 0) this.#names.delete(key);
   }
 
   /**
@@ -145,7 +145,7 @@ export class NameRegistry {
     if (tokens.length > 0 && name.refusedPods.length === 0) return;
     for (const token of tokens) await deleteToken(token, this.#context);
     // A pod of the holder may have come meanwhile.
-    if (name.rightful.length === 0) name.handOver();
+    if (name.holderClaims.length === 0) name.handOver();
   }
 }
 

@@ -10,7 +10,7 @@ const LOGIN_DESCRIPTION = 'token created via login: ';
 const POD_KEY = /^([a-z\d][a-z\d-]{0,62})\/([a-z\d][a-z\d.-]{0,252})$/;
 
 /** What the sweep of tokens needs to know about pods. */
-export interface PodWitness {
+export interface PodLookup {
   /** Returns the pod as the informer has it, which may be late. */
   cached(name: ObjectName): Pod | undefined;
   /** Whether the pod will never run again. */
@@ -31,7 +31,7 @@ export function podOfToken({ Description }: Pick<ApiToken, 'Description'>): (Obj
 }
 
 /** Deletes the login tokens of pods that are dead or gone. A token that names no pod is left to the program that has logged in. */
-export async function sweepTokens(witness: PodWitness, context: ControllerContext): Promise<void> {
+export async function sweepTokens(lookup: PodLookup, context: ControllerContext): Promise<void> {
   const { kube, servers, settings, clock, signal } = context;
   const slices = new SliceQueue(clock);
   const { value: tokens } = await servers.acl.tokens.list({ authMethod: namesOf(settings).authMethod, signal });
@@ -40,9 +40,9 @@ export async function sweepTokens(witness: PodWitness, context: ControllerContex
     const owner = podOfToken(token);
     if (owner === undefined) continue;
     const isOwner = (pod: Pod | undefined): boolean =>
-      pod !== undefined && (owner.uid ?? pod.metadata.uid) === pod.metadata.uid && !witness.isDead(pod);
+      pod !== undefined && (owner.uid ?? pod.metadata.uid) === pod.metadata.uid && !lookup.isDead(pod);
     // A pod can log in before the informer has it, so only the API server can say that it is gone.
-    if (!isOwner(witness.cached(owner)) && !isOwner(await kube.get(PODS, owner))) await deleteToken(token, context);
+    if (!isOwner(lookup.cached(owner)) && !isOwner(await kube.get(PODS, owner))) await deleteToken(token, context);
   }
 }
 

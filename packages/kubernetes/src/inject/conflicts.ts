@@ -1,9 +1,8 @@
 import { annotationField, type Container, type PodDraft } from '../common/annotation-reader.ts';
 import type { PodOptions } from '../common/annotations.ts';
 import { DATAPLANE, GATEWAY_KIND, GROUP } from '../common/names.ts';
-import { isInjected } from './containers.ts';
-import { ownContainers } from './own-containers.ts';
-import { PROBE_KINDS, probedPort, probeOf } from './probes.ts';
+import { isInjected, ownContainers } from './containers.ts';
+import { PROBE_KINDS, probedPort } from './probes.ts';
 
 /** The default of `-envoy-admin-bind-port`, which the built-in proxy uses too. */
 const ADMIN_PORT = 19_000;
@@ -41,7 +40,7 @@ function findPortConflicts(field: string, container: Container, options: PodOpti
       : [],
   );
   const probes = PROBE_KINDS.flatMap((kind) => {
-    const port = options.transparent?.overwritesProbes ? probedPort(container, probeOf(container, kind)) : undefined;
+    const port = options.transparent?.overwritesProbes ? probedPort(container, container[`${kind}Probe`]) : undefined;
     if (typeof port === 'string') return [`${field}.${kind}Probe: the container has no port with the name ${JSON.stringify(port)}`];
     return port === DATAPLANE.probePort ? findTaken(`${field}.${kind}Probe`, port, options) : [];
   });

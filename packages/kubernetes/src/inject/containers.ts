@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Container } from '../common/annotation-reader.ts';
+import type { Container, PodDraft } from '../common/annotation-reader.ts';
 import { shellWords } from '../common/annotation-values.ts';
 import type { MetricsOptions, PodOptions, SidecarOptions, TransparentOptions } from '../common/annotations.ts';
 import { DATAPLANE } from '../common/names.ts';
@@ -141,4 +141,13 @@ function lifecycleFlags(sidecar: SidecarOptions): string[] {
 function envoyFlags({ envoyConcurrency, envoyArgs }: SidecarOptions, { connectInject }: Settings): string[] {
   const args = envoyArgs ?? shellWords(connectInject.envoyExtraArgs);
   return [`-envoy-concurrency=${envoyConcurrency}`, ...(args.length > 0 ? ['--', ...args] : [])];
+}
+
+/** Returns the containers that the user wrote, each with the path of its field. */
+export function ownContainers({ spec }: PodDraft): { readonly field: string; readonly container: Container }[] {
+  return (['initContainers', 'containers'] as const).flatMap((list) =>
+    (spec?.[list] ?? []).flatMap((container, at) =>
+      list === 'initContainers' && isInjected(container) ? [] : [{ field: `spec.${list}[${at}]`, container }],
+    ),
+  );
 }

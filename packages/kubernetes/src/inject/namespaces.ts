@@ -1,4 +1,4 @@
-import { type Namespace, NAMESPACES } from '../api/resources.ts';
+import { NAMESPACES } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
 import type { Admission, AdmissionRequest } from '../common/admission.ts';
 import type { ControllerContext } from '../common/context.ts';
@@ -26,17 +26,15 @@ export function admitNamespace({ object, oldObject }: Pick<AdmissionRequest, 'ob
 export async function labelNamespaces(context: ControllerContext): Promise<void> {
   const { kube, informers, events } = context;
   const namespaces = informers.of(NAMESPACES);
-  const label = async (namespace: Namespace): Promise<void> => {
-    const { name, resourceVersion, annotations, labels } = namespace.metadata;
+  const queue = new WorkQueue(async (name) => {
+    const namespace = namespaces.get({ name });
+    if (namespace === undefined) return;
+    const { resourceVersion, annotations, labels } = namespace.metadata;
     const wanted = annotations?.[INJECT];
     if (wanted === undefined || wanted === labels?.[INJECT]) return;
     const decision = decisionOf(`metadata.annotations[${INJECT}]`, wanted);
     if (typeof decision === 'string') events.warn(NAMESPACES, namespace, 'InvalidAnnotation', decision);
     else await kube.patch(NAMESPACES, { name }, { metadata: { resourceVersion, labels: { [INJECT]: wanted } } });
-  };
-  const queue = new WorkQueue(async (name) => {
-    const namespace = namespaces.get({ name });
-    if (namespace !== undefined) await label(namespace);
   }, context);
   namespaces.onChange((_current, _previous, name) => queue.add(name));
   await namespaces.synced;

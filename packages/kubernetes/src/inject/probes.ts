@@ -4,7 +4,6 @@ import { DATAPLANE } from '../common/names.ts';
 export const PROBE_KINDS = ['liveness', 'readiness', 'startup'] as const;
 
 type Probe = NonNullable<Container['livenessProbe']>;
-type ProbeKind = (typeof PROBE_KINDS)[number];
 
 /** The probes that a sidecar makes for the kubelet, by their names. It is the value of the flag `-probes`. */
 export type RelayedProbes = Readonly<Record<string, Pick<Probe, 'httpGet' | 'tcpSocket' | 'grpc' | 'timeoutSeconds'>>>;
@@ -47,13 +46,9 @@ export function restoreProbes(container: Container, relayed: RelayedProbes): Con
   });
 }
 
-export function probeOf(container: Container, kind: ProbeKind): Probe | undefined {
-  return container[`${kind}Probe`];
-}
-
 function mapProbes(container: Container, map: (probe: Probe, name: string) => Probe): Container {
   const probes = PROBE_KINDS.flatMap((kind) => {
-    const probe = probeOf(container, kind);
+    const probe = container[`${kind}Probe`];
     return probe === undefined ? [] : [[`${kind}Probe`, map(probe, `${container.name}-${kind}`)] as const];
   });
   return { ...container, ...Object.fromEntries(probes) };

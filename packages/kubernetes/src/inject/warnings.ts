@@ -3,7 +3,7 @@ import { annotationField, type PodDraft } from '../common/annotation-reader.ts';
 import { isExcludedInbound, META_PREFIX, POD_ANNOTATIONS, type PodOptions } from '../common/annotations.ts';
 import { GROUP } from '../common/names.ts';
 import { COPY_OF } from '../common/pod-copies.ts';
-import { ownContainers } from './own-containers.ts';
+import { ownContainers } from './containers.ts';
 import { probedPort } from './probes.ts';
 
 /** The annotation with a pod's warnings. `kubectl` prints them only for a pod that it has created itself. */

@@ -7,17 +7,17 @@ import { Refusal, transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { isMarked, marksOf } from './instances.ts';
-import { type Change, changesOf, nodeEntriesOf, type NodeEntry, type Tenant } from './node-changes.ts';
+import { type Change, changesOf, nodeEntriesOf, type NodeEntry, type MeshPod } from './node-changes.ts';
 
 /** The transactions of one node that are under way together, so that the servers can sync them in one write. */
 const PARALLEL_CHANGES = 8;
 
 /** The pods that belong into the catalog, by the names of its nodes. */
-export interface Tenants {
+export interface MeshPods {
   nodes(): Iterable<string>;
-  tenantsOf(node: string): Tenant[];
+  podsOn(node: string): MeshPod[];
   /** Is called when a pod has got a new instance. */
-  onRegistered(tenant: Tenant['pod']): void;
+  onRegistered(pod: MeshPod['pod']): void;
 }
 
 /** What the catalog has of one node, as read from the servers and changed since. */
@@ -26,9 +26,9 @@ interface NodeState {
   readonly entries: Map<string, NodeEntry>;
 }
 
-/** Makes the catalog's nodes have exactly the instances of their tenants, besides those that others have registered. */
+/** Makes the catalog's nodes have exactly the instances of their pods, besides those that others have registered. */
 export class CatalogWriter {
-  readonly #tenants: Tenants;
+  readonly #meshPods: MeshPods;
   readonly #clusterId: string;
   readonly #context: ControllerContext;
   readonly #queue: WorkQueue;
@@ -36,22 +36,22 @@ export class CatalogWriter {
   readonly #states = new Map<string, NodeState>();
   #isStarted = false;
 
-  constructor(tenants: Tenants, clusterId: string, context: ControllerContext) {
-    this.#tenants = tenants;
+  constructor(meshPods: MeshPods, clusterId: string, context: ControllerContext) {
+    this.#meshPods = meshPods;
     this.#clusterId = clusterId;
     this.#context = context;
     this.#queue = new WorkQueue((node) => this.#reconcile(node), context);
     this.#slices = new SliceQueue(context.clock);
   }
 
-  /** Begins to write. From now on the instances of a pod that is no tenant are removed, so all pods must be known. */
+  /** Begins to write. From now on the instances of a pod that is not listed are removed, so all pods must be known. */
   start(): void {
     this.#isStarted = true;
-    for (const node of this.#tenants.nodes()) this.touch(node);
+    for (const node of this.#meshPods.nodes()) this.touch(node);
     void repeatRounds((isFirst) => this.#compareAll(isFirst), 'cannot read the nodes of the catalog', this.#context);
   }
 
-  /** Notes that the tenants of a node may have changed. */
+  /** Notes that the pods of a node may have changed. */
   touch(node: string): void {
     if (this.#isStarted) this.#queue.add(node);
   }
@@ -66,7 +66,7 @@ export class CatalogWriter {
       this.#states.delete(node);
       this.touch(node);
     };
-    await spreadOverRound(new Set([...marked, ...this.#tenants.nodes()]), reread, this.#context);
+    await spreadOverRound(new Set([...marked, ...this.#meshPods.nodes()]), reread, this.#context);
   }
 
   async #reconcile(node: string): Promise<void> {
@@ -74,13 +74,13 @@ export class CatalogWriter {
     const state = this.#states.get(node) ?? (await this.#read(node));
     this.#states.set(node, state);
     await this.#slices.turn();
-    const tenants = this.#tenants.tenantsOf(node);
+    const meshPods = this.#meshPods.podsOn(node);
     try {
-      const changes = changesOf(node, tenants, state.entries);
-      const address = tenants.findLast(({ wanted }) => wanted !== undefined)?.pod.status?.hostIP;
-      if (tenants.some(({ wanted }) => wanted !== undefined)) await this.#writeNode(node, address ?? '', state);
+      const changes = changesOf(node, meshPods, state.entries);
+      const address = meshPods.findLast(({ wanted }) => wanted !== undefined)?.pod.status?.hostIP;
+      if (meshPods.some(({ wanted }) => wanted !== undefined)) await this.#writeNode(node, address ?? '', state);
       await this.#applyAll(changes, state, isFresh);
-      if (tenants.length === 0) await this.#leave(node, state);
+      if (meshPods.length === 0) await this.#leave(node, state);
     } catch (error) {
       // A failed write may have taken effect, and a refused one shows that the catalog is not as it is remembered.
       this.#states.delete(node);
@@ -132,7 +132,7 @@ export class CatalogWriter {
     const isNew = written.some(({ id }) => !entries.has(id.toLowerCase()));
     for (const { id } of removed) entries.delete(id.toLowerCase());
     for (const entry of written) entries.set(entry.id.toLowerCase(), entry);
-    if (isNew && pod !== undefined) this.#tenants.onRegistered(pod);
+    if (isNew && pod !== undefined) this.#meshPods.onRegistered(pod);
   }
 
   /** Deleting a node deletes all its instances, so the servers are asked once more whether anyone else has registered one. */

@@ -1,12 +1,11 @@
 import { hash } from 'node:crypto';
 import { isObject, joinHostPort } from '@lictor/base';
-import { INTERCEPT_TAGS, PARTLY_MESHED_META } from '@lictor/mesh/internal';
+import { INTERCEPT_TAGS, PARTLY_MESHED_META, SIDECAR_SUFFIX } from '@lictor/mesh/internal';
 import type { NodeService, ServiceAddress } from '@lictor/protocol/internal';
 import type { KubeNode, Pod, Service } from '../api/resources.ts';
 import { isExcludedInbound, type PodOptions } from '../common/annotations.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import { DATAPLANE } from '../common/names.ts';
-import { SIDECAR_SUFFIX } from '../identity/claim.ts';
 import type { PodGateway } from './gateways.ts';
 import type { ProvidedService } from './mesh-services.ts';
 import { localityOf } from './objects.ts';

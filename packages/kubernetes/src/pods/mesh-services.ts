@@ -20,7 +20,7 @@ export interface ProvidedService {
   /** That Service's ClusterIPs, each with its ports for this service. */
   readonly virtual: readonly ServiceAddress[];
   /** The Services whose ClusterIP leads here at any port that no other service of the pod has. */
-  readonly fronts: readonly Service[];
+  readonly frontends: readonly Service[];
   /** Whether an earlier service of the pod has the same Service. */
   readonly isExtraPort: boolean;
   /** The pod has this name only as a caller, because the Service of that name does not select it. */
@@ -28,7 +28,7 @@ export interface ProvidedService {
 }
 
 /** A Service with its TCP ports that lead to the pod. */
-interface Front {
+interface Frontend {
   readonly service: Service;
   readonly ports: readonly { readonly name: string; readonly port: number; readonly target: number; readonly protocol: string }[];
 }
@@ -43,17 +43,17 @@ export function meshServicesOf(pod: Pod, selecting: readonly Service[], options:
   const mainPort = servicePorts[0] ?? pod.spec?.containers[0]?.ports?.find(isTcp)?.containerPort;
   const counted = options.compatibilityVersion === '0.2' ? selecting.filter(hasSelector) : selecting;
   const chosen = counted.filter(({ metadata }) => metadata.name === (kubernetesService ?? metadata.name));
-  const fronts = rankedFronts(pod, chosen, serviceNames[0] ?? accountOf(pod), mainPort);
-  if (serviceNames.length > 1) return namedServices(serviceNames, servicePorts, fronts, mainPort);
-  if (serviceNames.length === 0 && fronts.length > 0) {
-    const selected = selectedServices(fronts, mainPort, servicePorts.length > 0);
-    if (fronts.some(({ service }) => hasSelector(service))) return selected;
+  const frontends = rankFrontends(pod, chosen, serviceNames[0] ?? accountOf(pod), mainPort);
+  if (serviceNames.length > 1) return namedServices(serviceNames, servicePorts, frontends, mainPort);
+  if (serviceNames.length === 0 && frontends.length > 0) {
+    const selected = selectedServices(frontends, mainPort, servicePorts.length > 0);
+    if (frontends.some(({ service }) => hasSelector(service))) return selected;
     // A slice can list a pod only after it has started, and must not change the identity that it has by then.
     const own = selected.find(({ name }) => name === fallbackName(pod)) ?? meshService(fallbackName(pod), mainPort ?? 0, undefined);
     return [own, ...selected.filter((each) => each !== own)];
   }
-  const only = meshService(serviceNames[0] ?? fallbackName(pod), mainPort ?? fronts[0]?.ports[0]?.target ?? 0, fronts[0]);
-  return [{ ...only, fronts: fronts.map(({ service }) => service) }];
+  const only = meshService(serviceNames[0] ?? fallbackName(pod), mainPort ?? frontends[0]?.ports[0]?.target ?? 0, frontends[0]);
+  return [{ ...only, frontends: frontends.map(({ service }) => service) }];
 }
 
 /**
@@ -84,7 +84,7 @@ export function meshServiceBehind(
   const target = portsOf(pod, selecting.find(isAsked) ?? service).find((each) => each.port === port)?.target;
   const provided = meshServicesOf(pod, selecting, options);
   const atTarget = provided.filter((each) => each.port === target);
-  return atTarget.find((each) => isAsked(each.service)) ?? atTarget[0] ?? provided.find(({ fronts }) => fronts.some(isAsked));
+  return atTarget.find((each) => isAsked(each.service)) ?? atTarget[0] ?? provided.find(({ frontends }) => frontends.some(isAsked));
 }
 
 export function accountOf(pod: Pod): string {
@@ -102,19 +102,19 @@ export function clusterIpsOf(service: Service | undefined): string[] {
 }
 
 /** The order decides the pod's identity. Age comes before the name, so that a Service which is added later seldom changes it. */
-function rankedFronts(pod: Pod, services: readonly Service[], ownName: string, mainPort: number | undefined): Front[] {
-  const merits = (front: Front): number =>
-    Number(hasSelector(front.service)) * 8 +
-    Number(front.service.metadata.name === ownName) * 4 +
-    Number(leadsTo(front, mainPort)) * 2 +
-    Number(clusterIpOf(front.service) !== undefined);
+function rankFrontends(pod: Pod, services: readonly Service[], ownName: string, mainPort: number | undefined): Frontend[] {
+  const scoreOf = (frontend: Frontend): number =>
+    Number(hasSelector(frontend.service)) * 8 +
+    Number(frontend.service.metadata.name === ownName) * 4 +
+    Number(leadsTo(frontend, mainPort)) * 2 +
+    Number(clusterIpOf(frontend.service) !== undefined);
   return services
     .map((service) => ({ service, ports: portsOf(pod, service) }))
     .filter(({ service, ports }) => ports.length > 0 || !service.spec?.ports?.length)
-    .sort((a, b) => merits(b) - merits(a) || byAge(a.service, b.service));
+    .sort((a, b) => scoreOf(b) - scoreOf(a) || byAge(a.service, b.service));
 }
 
-function portsOf(pod: Pod, service: Service): Front['ports'] {
+function portsOf(pod: Pod, service: Service): Frontend['ports'] {
   const declared = runningContainers(pod).flatMap(({ ports }) => ports ?? []);
   return (service.spec?.ports ?? []).filter(isTcp).flatMap((given) => {
     const { name = '', port, targetPort = port } = given;
@@ -124,45 +124,50 @@ function portsOf(pod: Pod, service: Service): Front['ports'] {
 }
 
 /** Each of several names of `connect-service` has the Service of that name, or else one that leads to its port. */
-function namedServices(names: readonly string[], ports: readonly number[], fronts: readonly Front[], mainPort = 0): ProvidedService[] {
-  const namesakes = names.map((name) => fronts.find(({ service }) => service.metadata.name === name));
+function namedServices(
+  names: readonly string[],
+  ports: readonly number[],
+  frontends: readonly Frontend[],
+  mainPort = 0,
+): ProvidedService[] {
+  const namesakes = names.map((name) => frontends.find(({ service }) => service.metadata.name === name));
   const taken = new Set(namesakes);
   return names.map((name, at) => {
     const port = ports[at] ?? namesakes[at]?.ports[0]?.target ?? mainPort;
-    const front = namesakes[at] ?? fronts.find((each) => leadsTo(each, port));
-    const isExtraPort = front !== undefined && front !== namesakes[at] && taken.has(front);
-    taken.add(front);
-    return meshService(name, port, front, isExtraPort);
+    const frontend = namesakes[at] ?? frontends.find((each) => leadsTo(each, port));
+    const isExtraPort = frontend !== undefined && frontend !== namesakes[at] && taken.has(frontend);
+    taken.add(frontend);
+    return meshService(name, port, frontend, isExtraPort);
   });
 }
 
 /** Each Service is a service, and each of its further ports is one more. A name that occurs twice goes to the Service that has it. */
-function selectedServices(fronts: readonly Front[], mainPort: number | undefined, isAnnotated: boolean): ProvidedService[] {
+function selectedServices(frontends: readonly Frontend[], mainPort: number | undefined, isAnnotated: boolean): ProvidedService[] {
   // An annotated port wins even when no Service leads to it, as in consul-k8s.
-  const forcedPort = isAnnotated && !fronts.some((front) => leadsTo(front, mainPort)) ? mainPort : undefined;
-  const mainOf = ({ ports }: Front) => ports.find(({ target }) => target === mainPort) ?? ports[0];
-  const mains = fronts.map((front) =>
-    meshService(front.service.metadata.name, forcedPort ?? mainOf(front)?.target ?? mainPort ?? 0, front),
+  const forcedPort = isAnnotated && !frontends.some((frontend) => leadsTo(frontend, mainPort)) ? mainPort : undefined;
+  const mainOf = ({ ports }: Frontend) => ports.find(({ target }) => target === mainPort) ?? ports[0];
+  const mains = frontends.map((frontend) =>
+    meshService(frontend.service.metadata.name, forcedPort ?? mainOf(frontend)?.target ?? mainPort ?? 0, frontend),
   );
-  const extras = fronts.flatMap((front) =>
-    front.ports
-      .filter(({ target }, at, all) => target !== mainOf(front)?.target && all.findIndex((each) => each.target === target) === at)
-      .map(({ name, target }) => meshService(`${front.service.metadata.name}-${name}`, target, front, true)),
+  const extras = frontends.flatMap((frontend) =>
+    frontend.ports
+      .filter(({ target }, at, all) => target !== mainOf(frontend)?.target && all.findIndex((each) => each.target === target) === at)
+      .map(({ name, target }) => meshService(`${frontend.service.metadata.name}-${name}`, target, frontend, true)),
   );
   return [...mains, ...extras].filter(({ name }, at, all) => all.findIndex((each) => each.name === name) === at);
 }
 
-function meshService(name: string, port: number, front: Front | undefined, isExtraPort = false): ProvidedService {
-  const leading = front?.ports.filter(({ target }) => target === port) ?? [];
-  const exposed = leading.length > 0 ? leading.map((each) => each.port) : [front?.ports[0]?.port ?? 0];
+function meshService(name: string, port: number, frontend: Frontend | undefined, isExtraPort = false): ProvidedService {
+  const leading = frontend?.ports.filter(({ target }) => target === port) ?? [];
+  const exposed = leading.length > 0 ? leading.map((each) => each.port) : [frontend?.ports[0]?.port ?? 0];
   const [protocol = '', ...others] = new Set(leading.map((each) => each.protocol).filter((each) => each !== ''));
   return {
     name,
     port,
-    service: front?.service,
+    service: frontend?.service,
     protocol: others.length === 0 ? protocol : '',
-    virtual: clusterIpsOf(front?.service).flatMap((Address) => exposed.map((Port) => ({ Address, Port }))),
-    fronts: front === undefined || isExtraPort ? [] : [front.service],
+    virtual: clusterIpsOf(frontend?.service).flatMap((Address) => exposed.map((Port) => ({ Address, Port }))),
+    frontends: frontend === undefined || isExtraPort ? [] : [frontend.service],
     isExtraPort,
   };
 }
@@ -180,7 +185,7 @@ export function workloadNameOf({ metadata }: Pod): string {
   return kind === 'Job' ? name.replace(/-\d{8}$/, '') : name;
 }
 
-function leadsTo({ ports }: Front, port: number | undefined): boolean {
+function leadsTo({ ports }: Frontend, port: number | undefined): boolean {
   return ports.some(({ target }) => target === port);
 }
 

@@ -3,7 +3,7 @@ import { type PodSketch, podWith, runningAt, serviceWith } from '../testing/pods
 import { NameTable } from '../identity/name-table.ts';
 import { settingsWith } from '../testing/settings.ts';
 import { fingerprintOf } from './instances.ts';
-import { changesOf, type NodeEntry, type Tenant } from './node-changes.ts';
+import { changesOf, type NodeEntry, type MeshPod } from './node-changes.ts';
 import { planPod } from './pod-plan.ts';
 
 const SURROUNDINGS = {
@@ -15,14 +15,14 @@ const SURROUNDINGS = {
   settings: settingsWith(),
 };
 
-function tenant(uid: string, sketch: PodSketch = {}): Tenant {
+function meshPod(uid: string, sketch: PodSketch = {}): MeshPod {
   const pod = podWith('p', { account: 'web', ...sketch, metadata: { uid } });
   return { pod, wanted: planPod(pod, SURROUNDINGS).instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) };
 }
 
 /** Applies the changes to `entries`, and returns the operations of each transaction, without those of sidecars. */
-function settle(entries: Map<string, NodeEntry>, ...tenants: Tenant[]): string[][] {
-  return changesOf('n', tenants, entries).map(({ operations, written, removed }) => {
+function settle(entries: Map<string, NodeEntry>, ...meshPods: MeshPod[]): string[][] {
+  return changesOf('n', meshPods, entries).map(({ operations, written, removed }) => {
     for (const { id } of removed) entries.delete(id);
     for (const entry of written) entries.set(entry.id, entry);
     const lines = operations.map((operation) => {
@@ -33,9 +33,9 @@ function settle(entries: Map<string, NodeEntry>, ...tenants: Tenant[]): string[]
   });
 }
 
-function catalogOf(...tenants: Tenant[]): Map<string, NodeEntry> {
+function catalogOf(...meshPods: MeshPod[]): Map<string, NodeEntry> {
   const entries = new Map<string, NodeEntry>();
-  settle(entries, ...tenants);
+  settle(entries, ...meshPods);
   return entries;
 }
 
@@ -43,32 +43,32 @@ describe('the changes of a node', () => {
   const unready = { status: runningAt('10.1.0.1', false) };
 
   it('write a service, its sidecar and their checks in one transaction, and then nothing', () => {
-    expect(changesOf('n', [tenant('a')], new Map()).map(({ operations }) => operations.length)).toEqual([4]);
-    expect(settle(catalogOf(tenant('a')), tenant('a'))).toEqual([]);
+    expect(changesOf('n', [meshPod('a')], new Map()).map(({ operations }) => operations.length)).toEqual([4]);
+    expect(settle(catalogOf(meshPod('a')), meshPod('a'))).toEqual([]);
   });
 
   it('write only the checks when the readiness changes', () => {
-    expect(settle(catalogOf(tenant('a')), tenant('a', unready))).toEqual([['critical shop/p-web']]);
+    expect(settle(catalogOf(meshPod('a')), meshPod('a', unready))).toEqual([['critical shop/p-web']]);
   });
 
   it("replace a pod's services in one transaction", () => {
-    expect(settle(catalogOf(tenant('a')), tenant('a', { account: 'db' }))).toEqual([['set p-db', 'passing shop/p-db', 'delete p-web']]);
+    expect(settle(catalogOf(meshPod('a')), meshPod('a', { account: 'db' }))).toEqual([['set p-db', 'passing shop/p-db', 'delete p-web']]);
   });
 
   it('keep the instances of a pod whose names are not granted yet, with its health', () => {
-    const waiting = { ...tenant('a', unready), wanted: undefined };
-    expect([settle(catalogOf(tenant('a')), waiting), settle(new Map(), waiting)]).toEqual([[['critical shop/p-web']], []]);
+    const waiting = { ...meshPod('a', unready), wanted: undefined };
+    expect([settle(catalogOf(meshPod('a')), waiting), settle(new Map(), waiting)]).toEqual([[['critical shop/p-web']], []]);
   });
 
   it('hand the IDs of a dead pod to the next of its name', () => {
-    expect(settle(catalogOf(tenant('a')), tenant('b', unready))).toEqual([['set p-web', 'critical shop/p-web']]);
-    expect(settle(catalogOf(tenant('a')), tenant('b', { namespace: 'bank' }))).toEqual([
+    expect(settle(catalogOf(meshPod('a')), meshPod('b', unready))).toEqual([['set p-web', 'critical shop/p-web']]);
+    expect(settle(catalogOf(meshPod('a')), meshPod('b', { namespace: 'bank' }))).toEqual([
       ['set p-web', 'delete shop/p-web', 'passing bank/p-web'],
     ]);
   });
 
   it('give the later of two pods with one ID another, for good', () => {
-    const [first, later] = [tenant('a'), tenant('b', { namespace: 'bank' })];
+    const [first, later] = [meshPod('a'), meshPod('b', { namespace: 'bank' })];
     const entries = catalogOf(first);
     expect(settle(entries, later, first)).toEqual([['set p-web-b', 'passing bank/p-web-b']]);
     expect(settle(entries, later)).toEqual([['delete p-web']]);
@@ -88,7 +88,7 @@ describe('the changes of a node', () => {
     const entries = new Map([
       ['p-web', { id: 'p-web', name: 'web', podUid: undefined, fingerprint: '', isCallerOnly: false, check: undefined }],
     ]);
-    expect(settle(entries, tenant('a'))).toEqual([['set p-web-a', 'passing shop/p-web-a']]);
+    expect(settle(entries, meshPod('a'))).toEqual([['set p-web-a', 'passing shop/p-web-a']]);
     expect(settle(entries)).toEqual([['delete p-web-a']]);
   });
 });

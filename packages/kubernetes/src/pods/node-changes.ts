@@ -5,16 +5,16 @@ import { CALLER_ONLY_META, fingerprintOf, type Instance, isMarked } from './inst
 import { isPodReady } from './objects.ts';
 
 /** An instance with its `fingerprintOf`, which is computed once for each change of its pod. */
-export interface Wanted {
+export interface DesiredInstance {
   readonly instance: Instance;
   readonly fingerprint: string;
 }
 
 /** A pod that belongs into the catalog. */
-export interface Tenant {
+export interface MeshPod {
   readonly pod: Pod;
   /** Undefined while a name of the pod is not granted. The instances that it has then stay, and only their health follows the pod. */
-  readonly wanted: readonly Wanted[] | undefined;
+  readonly wanted: readonly DesiredInstance[] | undefined;
 }
 
 /** What the catalog has of one instance. */
@@ -62,15 +62,15 @@ export function nodeEntriesOf(
   );
 }
 
-/** Returns the transactions that give a node exactly the instances of its tenants: one for each pod. They may run in any order. */
-export function changesOf(node: string, tenants: readonly Tenant[], entries: NodeEntries): Change[] {
+/** Returns the transactions that give a node exactly the instances of its pods: one for each pod. They may run in any order. */
+export function changesOf(node: string, meshPods: readonly MeshPod[], entries: NodeEntries): Change[] {
   const entriesByPod = Map.groupBy(entries.values(), ({ podUid }) => podUid);
-  const present = new Set(tenants.map(({ pod }) => pod.metadata.uid));
+  const present = new Set(meshPods.map(({ pod }) => pod.metadata.uid));
   /** The pod that has each ID. A new pod may take an ID only from one that is gone, as that of a StatefulSet does. */
   const owners = new Map<string, string | undefined>();
   for (const [id, { podUid }] of entries) if (podUid === undefined || present.has(podUid)) owners.set(id, podUid);
 
-  const changes = tenants.map(({ pod, wanted }) => {
+  const changes = meshPods.map(({ pod, wanted }) => {
     const own = entriesByPod.get(pod.metadata.uid ?? '') ?? [];
     if (wanted === undefined) return updateHealth(node, pod, own);
     const placed = withFreeIds(pod, wanted, owners);
@@ -85,7 +85,11 @@ export function changesOf(node: string, tenants: readonly Tenant[], entries: Nod
 }
 
 /** IDs lack the namespace, so two pods of a node can want the same. The later one then adds a part of its UID, and keeps that. */
-function withFreeIds(pod: Pod, wanted: readonly Wanted[], owners: ReadonlyMap<string, string | undefined>): readonly Wanted[] {
+function withFreeIds(
+  pod: Pod,
+  wanted: readonly DesiredInstance[],
+  owners: ReadonlyMap<string, string | undefined>,
+): readonly DesiredInstance[] {
   const { uid = '' } = pod.metadata;
   const qualify = (id: string): string => `${id}-${uid.slice(0, 8)}`;
   const isTaken = (id: string): boolean => (owners.has(id) && owners.get(id) !== uid) || owners.get(qualify(id)) === uid;
@@ -97,7 +101,7 @@ function withFreeIds(pod: Pod, wanted: readonly Wanted[], owners: ReadonlyMap<st
   });
 }
 
-function register(node: string, pod: Pod, wanted: readonly Wanted[], own: readonly NodeEntry[], entries: NodeEntries): Change {
+function register(node: string, pod: Pod, wanted: readonly DesiredInstance[], own: readonly NodeEntry[], entries: NodeEntries): Change {
   const operations: TxnOperationRequest[] = [];
   const written = wanted.map(({ instance, fingerprint }): NodeEntry => {
     const before = entries.get(instance.ID.toLowerCase());

@@ -23,8 +23,8 @@ const WEB = serviceWith('web', { clusterIP: '10.96.0.1' });
 const WIDE = serviceWith('web', { clusterIP: '10.96.0.1', ports: TWO_PORTS });
 
 function plan(pod: Pod, { services = [], namesake, holders = {}, values }: Case = {}): PodPlan {
-  const surroundings = { services: services.map(trimService), namesake, node: undefined, clusterId: 'c', settings: settingsWith(values) };
-  return planPod(trimPod(pod), { ...surroundings, names: new NameTable(surroundings.settings), holderOf: (name) => holders[name] });
+  const inputs = { services: services.map(trimService), namesake, node: undefined, clusterId: 'c', settings: settingsWith(values) };
+  return planPod(trimPod(pod), { ...inputs, names: new NameTable(inputs.settings), holderOf: (name) => holders[name] });
 }
 
 /** Returns each service as `NAME:PORT`, with its virtual address and whether it is a further port. */

@@ -6,7 +6,7 @@ import { originalOf } from '../common/pod-copies.ts';
 import type { Settings } from '../common/settings.ts';
 import { type Claim, problemOfName } from '../identity/claim.ts';
 import type { NameTable } from '../identity/name-table.ts';
-import type { VirtualIp } from './address-book.ts';
+import type { VirtualIp } from './virtual-ip-index.ts';
 import { parseGateway, type PodGateway } from './gateways.ts';
 import { gatewayInstance, type Instance, sidecarInstances } from './instances.ts';
 import { accountOf, callerOnly, clusterIpsOf, meshServicesOf, type ProvidedService, withAccountFirst } from './mesh-services.ts';
@@ -14,7 +14,7 @@ import { isFinished } from './objects.ts';
 import type { ProtocolVote } from './protocols.ts';
 
 /** What a pod's place in the mesh depends on, besides the pod itself. */
-export interface Surroundings {
+export interface PlanInputs {
   /** The Services that select the pod, or the original of a copy. */
   readonly services: readonly Service[];
   /** Those among them that also have ready pods outside the mesh. */
@@ -50,7 +50,7 @@ export const NO_PLAN: PodPlan = { claims: [], needed: [], instances: [], virtual
 /** Returns what the mesh should have of a pod. */
 export function planPod(
   pod: Pod,
-  { services, partlyMeshed = [], namesake, node, names, holderOf, clusterId, settings }: Surroundings,
+  { services, partlyMeshed = [], namesake, node, names, holderOf, clusterId, settings }: PlanInputs,
 ): PodPlan {
   const { namespace = '' } = pod.metadata;
   const { options, problems: invalid } = parsePodOptions(pod, settings);
@@ -62,8 +62,8 @@ export function planPod(
   const { gateway, problems: invalidForGateway } = parseGateway(pod, provided[0]?.service);
   const problems = [...invalid, ...invalidForGateway].map((message): PodProblem => ({ reason: 'InvalidAnnotation', message }));
   if (gateway === undefined && pod.metadata.annotations?.[GATEWAY_KIND]) return { ...NO_PLAN, problems };
-  const barrier = barrierOf(namespace, gateway, settings);
-  if (barrier !== undefined) return { ...NO_PLAN, problems: [{ reason: 'NotRegistered', message: barrier }] };
+  const exclusion = exclusionOf(namespace, gateway, settings);
+  if (exclusion !== undefined) return { ...NO_PLAN, problems: [{ reason: 'NotRegistered', message: exclusion }] };
 
   const named =
     gateway === undefined
@@ -81,7 +81,7 @@ export function planPod(
 
   const upstreams = options.upstreams.map((upstream) => inOwnNamespace(upstream, namespace, names));
   const placement = { pod, node, options: { ...options, upstreams }, partlyMeshed, clusterId };
-  const isHeadless = provided.some(({ fronts }) => fronts.some(({ spec }) => spec?.clusterIP === 'None'));
+  const isHeadless = provided.some(({ frontends }) => frontends.some(({ spec }) => spec?.clusterIP === 'None'));
   const instances = (): Instance[] =>
     gateway === undefined
       ? sidecarInstances(placement, admitted, isHeadless)
@@ -98,7 +98,7 @@ export function planPod(
 }
 
 /** Anyone who creates a pod can give it the label and the annotations that the webhook or the chart would, so they prove nothing. */
-function barrierOf(namespace: string, gateway: PodGateway | undefined, { release, connectInject }: Settings): string | undefined {
+function exclusionOf(namespace: string, gateway: PodGateway | undefined, { release, connectInject }: Settings): string | undefined {
   if (gateway !== undefined && namespace === release.namespace) return undefined;
   if (gateway !== undefined && gateway.kind !== 'api-gateway')
     return `A ${gateway.kind} can run only in the namespace ${release.namespace}.`;
@@ -120,7 +120,7 @@ function inOwnNamespace(upstream: Upstream, namespace: string, names: NameTable)
 }
 
 /** A pod that is refused its first name stays out altogether, because it would otherwise make its calls under a further one. */
-function admit(services: readonly ProvidedService[], namespace: string, holderOf: Surroundings['holderOf'], settings: Settings) {
+function admit(services: readonly ProvidedService[], namespace: string, holderOf: PlanInputs['holderOf'], settings: Settings) {
   const admitted: ProvidedService[] = [];
   const waiting: ProvidedService[] = [];
   const refusals: PodProblem[] = [];
@@ -145,8 +145,8 @@ function conflictWith(holder: string, { connectInject }: Settings): string {
   return `${remedy}, or set the value connectInject.sameName to "share" (one service), "suffix" or "prefix" (one for each namespace)`;
 }
 
-function virtualIpsOf({ name, fronts }: ProvidedService, namespace: string, names: NameTable): VirtualIp[] {
-  return fronts.flatMap((service) => {
+function virtualIpsOf({ name, frontends }: ProvidedService, namespace: string, names: NameTable): VirtualIp[] {
+  return frontends.flatMap((service) => {
     const isNamesake = names.meshNameOf(namespace, service.metadata.name) === name;
     return clusterIpsOf(service).map((address) => ({ name, address, isNamesake }));
   });

@@ -3,7 +3,7 @@ import { foldName } from '@lictor/protocol/internal';
 import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { GRACE_MS } from '../identity/mesh-name.ts';
 
-/** The word of a pod about one of its services. An empty protocol says that its Service names none. */
+/** The protocol that one pod reports for one of its services. An empty protocol says that its Service names none. */
 export interface ProtocolVote {
   readonly name: string;
   readonly protocol: string;
@@ -29,7 +29,7 @@ export function protocolOfPort({ name = '', appProtocol }: { readonly name?: str
   return BY_HINT.get(appProtocol?.toLowerCase() ?? /^grpc-web(?=-|$)|^[^-]*/.exec(name)?.[0] ?? '') ?? '';
 }
 
-/** Returns the protocols of a leader's term, which the pods fill in and the keeper of service-defaults reads. */
+/** Returns the protocols of a leader's term, which the pods fill in and the reconciler of service-defaults reads. */
 export const portProtocolsOf = oncePerTerm(
   ({ signal, clock }: Pick<ControllerContext, 'signal' | 'clock'>) => new PortProtocols(clock, signal),
 );

@@ -18,7 +18,7 @@ import {
   trimSlice,
 } from './objects.ts';
 import { portProtocolsOf } from './protocols.ts';
-import { Roster } from './roster.ts';
+import { PodRegistry } from './pod-registry.ts';
 
 /**
  * The leader's task that gives pods their identities and their entries in the catalog, and removes both when the pods are gone.
@@ -36,10 +36,10 @@ export async function registerPods(context: ControllerContext, apiHost = API_HOS
   const deployments = informers.of(DEPLOYMENTS, { trim: trimDeployment });
   const nodes = informers.of(NODES, { trim: trimNode });
   const authMethod = settings.global.acls.manageSystemACLs ? keepAuthMethod(apiHost, context) : undefined;
-  const roster = new Roster({ pods, services, slices, managedSlices, nodes, clusterId, authMethod }, context);
-  await roster.start();
+  const registry = new PodRegistry({ pods, services, slices, managedSlices, nodes, clusterId, authMethod }, context);
+  await registry.start();
   planned.resolve();
-  publishProblems('pods', () => [...roster.problems(), ...deployments.list().flatMap(refusalsOf)], clusterId, context);
+  publishProblems('pods', () => [...registry.problems(), ...deployments.list().flatMap(refusalsOf)], clusterId, context);
 
   // A pod of a lost node terminates for ever, because only its kubelet could confirm the end.
   const isDead = (pod: Pod): boolean =>
@@ -48,7 +48,10 @@ export async function registerPods(context: ControllerContext, apiHost = API_HOS
   void authMethod?.then(() => repeatRounds(sweep, 'cannot delete the tokens of dead pods', context));
 }
 
-/** A pod that the webhook refuses, or whose injected containers a policy refuses, never exists, so only its Deployment tells of it. */
+/**
+ * A pod that the webhook refuses, or whose injected containers a policy refuses, never exists, so only its Deployment tells of it.
+ * The API server gives only a text, in which the names of our webhooks and containers show that the refusal concerns the mesh.
+ */
 function refusalsOf({ metadata, status }: Deployment): ObjectProblem[] {
   const messages = (status?.conditions ?? []).map(({ message = '' }) => message);
   return messages.filter((message) => /consul[.-]/.test(message)).map((message) => ({ kind: DEPLOYMENTS.kind, metadata, message }));

@@ -4,7 +4,7 @@ import { readClusterId } from '../common/cluster-id.ts';
 import { type ControllerContext, oncePerTerm } from '../common/context.ts';
 import { repeatRounds, spreadOverRound } from '../common/rounds.ts';
 import { Records } from '../common/records.ts';
-import { AddressBook, type VirtualIp } from './address-book.ts';
+import { VirtualIpIndex, type VirtualIp } from './virtual-ip-index.ts';
 
 /** The servers keep this many manual virtual IPs for a service, all of IPv4. */
 const MAX_MANUAL_IPS = 8;
@@ -12,7 +12,7 @@ const MAX_MANUAL_IPS = 8;
 /** The handle of a part that knows where ClusterIPs lead. */
 export interface AddressSource {
   replace(current: readonly VirtualIp[], previous: readonly VirtualIp[]): void;
-  /** Has a service looked at again. The servers forget its addresses when its last instance and config entry go. */
+  /** Queues a service. The servers forget its addresses when its last instance and config entry go. */
   touch(name: string): void;
   /** Says that the part has named all its addresses. Nothing is written before all parts have. */
   complete(): void;
@@ -24,7 +24,7 @@ export const virtualIpsOf = oncePerTerm((context: ControllerContext) => new Virt
 /** Keeps the ClusterIPs of each service among its manual virtual IPs. It records which those are, and leaves the others as they are. */
 class VirtualIps {
   readonly #context: ControllerContext;
-  readonly #book = new AddressBook();
+  readonly #index = new VirtualIpIndex();
   readonly #queue: WorkQueue;
   readonly #sources: Promise<void>[] = [];
   /** Resolves when the records have been read. */
@@ -41,14 +41,14 @@ class VirtualIps {
     const { promise, resolve: complete } = Promise.withResolvers<void>();
     this.#sources.push(promise);
     const touch = (name: string): void => this.#queue.add(name);
-    return { replace: (current, previous) => this.#book.replace(current, previous).forEach(touch), touch, complete };
+    return { replace: (current, previous) => this.#index.replace(current, previous).forEach(touch), touch, complete };
   }
 
   async #followRecords(): Promise<Records> {
     const assigned = new Records('virtual-ips', await readClusterId(this.#context), this.#context);
     const compareAll = async (isFirst: boolean): Promise<void> => {
       await assigned.refresh();
-      const names = new Set([...this.#book.names(), ...assigned.names()]);
+      const names = new Set([...this.#index.names(), ...assigned.names()]);
       if (isFirst) for (const name of names) this.#queue.add(name);
       else await spreadOverRound(names, (name) => this.#queue.add(name), this.#context);
     };
@@ -63,7 +63,7 @@ class VirtualIps {
     const { AutoVirtualIPs, ManualVirtualIPs } = (await servers.config.discoveryChain(name, { signal })).value;
     const stored = ManualVirtualIPs ?? [];
     // A service can have manual addresses only while it has an automatic one.
-    const wanted = AutoVirtualIPs?.length ? this.#book.addressesOf(name).filter((address) => isIPv4(address)) : [];
+    const wanted = AutoVirtualIPs?.length ? this.#index.addressesOf(name).filter((address) => isIPv4(address)) : [];
     const ours = [...assigned.get(name).split(' '), ...wanted];
     const next = [...stored.filter((address) => !ours.includes(address)), ...wanted].slice(0, MAX_MANUAL_IPS).sort();
     if (next.join() !== stored.join()) {

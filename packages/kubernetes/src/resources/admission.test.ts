@@ -58,8 +58,8 @@ describe('the admission of resources', () => {
   });
 
   it('admits a resource beside itself, beside other entries, and beside one that is being deleted', async () => {
-    const leaving = intentions('z', 'db', { deletionTimestamp: '2026-01-01T00:00:00Z' });
-    expect(await problemsOf(intentions('x', 'db'), [intentions('x', 'db'), intentions('y', 'api'), leaving])).toEqual([]);
+    const terminating = intentions('z', 'db', { deletionTimestamp: '2026-01-01T00:00:00Z' });
+    expect(await problemsOf(intentions('x', 'db'), [intentions('x', 'db'), intentions('y', 'api'), terminating])).toEqual([]);
   });
 
   it('keeps the destination of intentions', async () => {

@@ -5,7 +5,7 @@ import { keyOf } from '../api/resources.ts';
 import type { AdmissionHandler } from '../common/admission.ts';
 import type { Settings } from '../common/settings.ts';
 import { NameTable } from '../identity/name-table.ts';
-import { describeRival } from './claims.ts';
+import { describeConflict } from './claims.ts';
 import { claimedNameOf, readEntry } from './entry-spec.ts';
 import { ENTERPRISE_KINDS, ENTRY_KINDS, type EntryResourceKind, PEERING_KINDS, REGISTRATIONS, type Resource } from './kinds.ts';
 import { readPeering } from './peering-spec.ts';
@@ -46,10 +46,12 @@ async function findProblems(
     for (const name of resolveServiceNames(entryKind, resource, names).mentioned) names.hold(resource.metadata.namespace ?? '', name);
     const resolved = resolveServiceNames(entryKind, resource, names);
     const { problems } = readEntry(entryKind, resolved.resource, resolved.problems);
-    return problems ?? (before === undefined ? findEntryRivals(entryKind, resource, names, deps) : findMove(entryKind, resource, before));
+    return (
+      problems ?? (before === undefined ? findEntryConflicts(entryKind, resource, names, deps) : findMove(entryKind, resource, before))
+    );
   }
   if (PEERING_KINDS.some(isThisKind))
-    return readPeering(resource).problems ?? (before === undefined ? findPeeringRivals(kind, resource, deps) : []);
+    return readPeering(resource).problems ?? (before === undefined ? findPeeringConflicts(kind, resource, deps) : []);
   if (isThisKind(REGISTRATIONS)) return readRegistration(resource, deps.settings.global.datacenter).problems ?? [];
   return ENTERPRISE_KINDS.some(isThisKind) ? [`kind: ${kind} is a feature of Consul Enterprise, which Lictor does not have`] : [];
 }
@@ -60,27 +62,32 @@ function findMove(kind: EntryResourceKind, resource: Resource, before: Resource)
   return [`spec.destination.name: cannot change from ${JSON.stringify(name)}: create a resource for the new destination`];
 }
 
-async function findEntryRivals(kind: EntryResourceKind, resource: Resource, names: NameTable, { kube }: AdmissionDeps): Promise<string[]> {
+async function findEntryConflicts(
+  kind: EntryResourceKind,
+  resource: Resource,
+  names: NameTable,
+  { kube }: AdmissionDeps,
+): Promise<string[]> {
   const name = claimedNameOf(kind, resource);
   const field = kind.entryKind === 'service-intentions' ? 'spec.destination.name' : 'metadata.name';
   const { items } = await kube.list(kind, field === 'metadata.name' ? { fieldSelector: `metadata.name=${name}` } : {});
   return items
-    .filter((other) => isSameName(claimedNameOf(kind, other), name) && isRival(other, resource))
+    .filter((other) => isSameName(claimedNameOf(kind, other), name) && conflictsWith(other, resource))
     .filter((other) => subjectOf(kind, other, names)?.namespace === subjectOf(kind, resource, names)?.namespace)
-    .map((other) => `${field}: ${describeRival(kind.kind, other)}`);
+    .map((other) => `${field}: ${describeConflict(kind.kind, other)}`);
 }
 
-async function findPeeringRivals(kind: string, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
+async function findPeeringConflicts(kind: string, resource: Resource, { kube }: AdmissionDeps): Promise<string[]> {
   const problems: string[] = [];
   for (const type of PEERING_KINDS) {
     const { items } = await kube.list(type, { fieldSelector: `metadata.name=${resource.metadata.name}` });
-    const rivals = items.filter((other) => type.kind !== kind || isRival(other, resource));
-    problems.push(...rivals.map((other) => `metadata.name: ${describeRival(type.kind, other)}`));
+    const duplicates = items.filter((other) => type.kind !== kind || conflictsWith(other, resource));
+    problems.push(...duplicates.map((other) => `metadata.name: ${describeConflict(type.kind, other)}`));
   }
   return problems;
 }
 
 /** A second creation of the resource itself is left to the API server, whose answer clients expect. */
-function isRival({ metadata }: Resource, resource: Resource): boolean {
+function conflictsWith({ metadata }: Resource, resource: Resource): boolean {
   return metadata.deletionTimestamp === undefined && keyOf(metadata) !== keyOf(resource.metadata);
 }

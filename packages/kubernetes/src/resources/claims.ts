@@ -11,8 +11,8 @@ export interface Claimant {
 export interface Claimants {
   /** The oldest of those that are not being deleted. It alone has an effect. */
   readonly holder: Claimant | undefined;
-  readonly rivals: readonly Claimant[];
-  readonly leaving: readonly Claimant[];
+  readonly duplicates: readonly Claimant[];
+  readonly terminating: readonly Claimant[];
 }
 
 /** Groups resources by the name of what they stand for at the servers. */
@@ -44,13 +44,13 @@ export class Claims {
 
   of(name: string): Claimants {
     const claims = [...(this.#byName.get(name)?.values() ?? [])].toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
-    const isLeaving = ({ resource }: Claimant): boolean => resource.metadata.deletionTimestamp !== undefined;
-    const [holder, ...rivals] = claims.filter((claim) => !isLeaving(claim));
-    return { holder, rivals, leaving: claims.filter(isLeaving) };
+    const isTerminating = ({ resource }: Claimant): boolean => resource.metadata.deletionTimestamp !== undefined;
+    const [holder, ...duplicates] = claims.filter((claim) => !isTerminating(claim));
+    return { holder, duplicates, terminating: claims.filter(isTerminating) };
   }
 }
 
-export function describeRival(kind: string, { metadata }: Resource): string {
+export function describeConflict(kind: string, { metadata }: Resource): string {
   return `the ${kind} ${keyOf(metadata)} already has this name in the mesh`;
 }
 

@@ -1,23 +1,21 @@
 import { schema } from '@lictor/protocol/internal';
 import { GROUP } from '../common/names.ts';
 import { specTypeOf } from './entry-spec.ts';
-import { ENTERPRISE_KINDS, ENTRY_KINDS, PEERING_KINDS, REGISTRATIONS, type ResourceKind, VERSION } from './kinds.ts';
+import {
+  ENTERPRISE_KINDS,
+  ENTRY_KINDS,
+  PEERING_KINDS,
+  peeringStatus,
+  REGISTRATIONS,
+  type ResourceKind,
+  syncStatus,
+  VERSION,
+} from './kinds.ts';
 import { openApiOf, type OpenApiSchema } from './open-api.ts';
 import { peeringSpec } from './peering-spec.ts';
 import { registrationSpec } from './registration-spec.ts';
 
-const { integer, list, object, record, string, typeOf, unknown } = schema;
-
-const status = object({
-  conditions: list(object({ type: string(), status: string(), reason: string(), message: string(), lastTransitionTime: string() })),
-  lastSyncedTime: string(),
-  observedGeneration: integer(),
-});
-const peeringStatus = object({
-  ...status.fields,
-  secret: object({ name: string(), key: string(), backend: string(), resourceVersion: string() }),
-  latestPeeringVersion: integer(),
-});
+const { record, typeOf, unknown } = schema;
 
 const COLUMNS = [
   { name: 'Synced', type: 'string', jsonPath: '.status.conditions[?(@.type=="Synced")].status' },
@@ -32,10 +30,10 @@ export type Definition = ReturnType<typeof definitionOf>;
 /** Returns the CustomResourceDefinitions, from which a test writes the chart's templates. */
 export function createDefinitions(): Definition[] {
   return [
-    ...ENTRY_KINDS.map((kind) => definitionOf(kind, specTypeOf(kind.entryKind), status)),
+    ...ENTRY_KINDS.map((kind) => definitionOf(kind, specTypeOf(kind.entryKind), syncStatus)),
     ...PEERING_KINDS.map((kind) => definitionOf(kind, typeOf(peeringSpec), peeringStatus)),
-    definitionOf(REGISTRATIONS, typeOf(registrationSpec), status, { isClusterWide: true }),
-    ...ENTERPRISE_KINDS.map((kind) => definitionOf(kind, typeOf(record(unknown())), status)),
+    definitionOf(REGISTRATIONS, typeOf(registrationSpec), syncStatus, { isClusterWide: true }),
+    ...ENTERPRISE_KINDS.map((kind) => definitionOf(kind, typeOf(record(unknown())), syncStatus)),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { parseConfigEntry } from '@lictor/mesh/internal';
 import { describe, expect, it } from 'vitest';
 import { authorOf, ownerMeta, planEntry } from './entry-plan.ts';
-import { mayTakeEntry, syncVerdictOf } from './entry-verdict.ts';
+import { mayAdoptEntry, syncResultOf } from './entries.ts';
 import type { Resource } from './kinds.ts';
 
 const OWNER = { datacenter: 'dc1', clusterId: 'here' };
@@ -45,25 +45,25 @@ describe("a resource and another author's entry", () => {
   });
 
   it('takes that of consul-k8s, and an equal one when it is told to migrate', () => {
-    expect(mayTakeEntry(plain, 'consul-k8s', false)).toBe(true);
-    expect(mayTakeEntry(plain, 'person', true)).toBe(false);
-    expect(mayTakeEntry(migrating, 'person', true)).toBe(true);
-    expect(mayTakeEntry(migrating, 'person', false)).toBe(false);
+    expect(mayAdoptEntry(plain, 'consul-k8s', false)).toBe(true);
+    expect(mayAdoptEntry(plain, 'person', true)).toBe(false);
+    expect(mayAdoptEntry(migrating, 'person', true)).toBe(true);
+    expect(mayAdoptEntry(migrating, 'person', false)).toBe(false);
   });
 
   it('takes back only what it has held, and never from another cluster', () => {
-    expect(mayTakeEntry(synced({}), 'person', false)).toBe(true);
-    expect(mayTakeEntry(synced({}), 'other-cluster', false)).toBe(false);
-    expect(mayTakeEntry(synced({ reason: 'ExternallyManagedConfig' }), 'person', false)).toBe(false);
-    expect(mayTakeEntry(synced({}, {}), 'person', false)).toBe(false);
+    expect(mayAdoptEntry(synced({}), 'person', false)).toBe(true);
+    expect(mayAdoptEntry(synced({}), 'other-cluster', false)).toBe(false);
+    expect(mayAdoptEntry(synced({ reason: 'ExternallyManagedConfig' }), 'person', false)).toBe(false);
+    expect(mayAdoptEntry(synced({}, {}), 'person', false)).toBe(false);
   });
 
   it("gives consul-k8s's reasons", () => {
     const foreign = { state: 'foreign', author: 'person', isEqual: false } as const;
-    expect(syncVerdictOf(plain, foreign)).toMatchObject({ isSynced: false, reason: 'ExternallyManagedConfigError' });
-    expect(syncVerdictOf(migrating, foreign)).toMatchObject({ isSynced: false, reason: 'MigrationFailedError' });
-    expect(syncVerdictOf(plain, { ...foreign, isEqual: true })).toMatchObject({ isSynced: true, reason: 'ExternallyManagedConfig' });
-    expect(syncVerdictOf(plain, { state: 'failed', message: 'no' })).toEqual({
+    expect(syncResultOf(plain, foreign)).toMatchObject({ isSynced: false, reason: 'ExternallyManagedConfigError' });
+    expect(syncResultOf(migrating, foreign)).toMatchObject({ isSynced: false, reason: 'MigrationFailedError' });
+    expect(syncResultOf(plain, { ...foreign, isEqual: true })).toMatchObject({ isSynced: true, reason: 'ExternallyManagedConfig' });
+    expect(syncResultOf(plain, { state: 'failed', message: 'no' })).toEqual({
       isSynced: false,
       reason: 'ConsulAgentError',
       message: 'no',

@@ -22,13 +22,13 @@ export interface EntryOwner {
 /** Who has written an entry, by its meta. `consul-k8s` stands for the one of this datacenter, which records no cluster. */
 export type EntryAuthor = 'this-cluster' | 'consul-k8s' | 'other-cluster' | 'person';
 
-export interface EntryWish {
+export interface DesiredEntry {
   /** The entry as it would be sent to the servers. Without it, the entry shall not exist. */
   readonly entry?: Fields | undefined;
   /** Whether the entry is only a default, which a person may overwrite for good. */
   readonly isDefault?: boolean;
   /** Whether an entry that is not this cluster's may be replaced or deleted. Default: it may not. */
-  readonly mayTake?: (author: EntryAuthor, isEqual: boolean) => boolean;
+  readonly mayAdopt?: (author: EntryAuthor, isEqual: boolean) => boolean;
 }
 
 export type EntryPlan =
@@ -58,12 +58,12 @@ export function authorOf(meta: Readonly<Record<string, string>> | null | undefin
 }
 
 /**
- * Decides what brings a stored entry to the wish. Entries are compared as the servers normalise them.
+ * Decides what brings a stored entry to the desired state. Entries are compared as the servers normalise them.
  * @throws LictorError when the wanted entry is invalid
  */
-export function planEntry({ entry, mayTake }: EntryWish, stored: ConfigEntry | undefined, owner: EntryOwner): EntryPlan {
+export function planEntry({ entry, mayAdopt }: DesiredEntry, stored: ConfigEntry | undefined, owner: EntryOwner): EntryPlan {
   const author = authorOf(stored?.Meta, owner);
-  const isAllowed = (isEqual: boolean): boolean => author === 'this-cluster' || mayTake?.(author, isEqual) === true;
+  const isAllowed = (isEqual: boolean): boolean => author === 'this-cluster' || mayAdopt?.(author, isEqual) === true;
   if (entry === undefined)
     return stored !== undefined && isAllowed(false) ? { action: 'delete', cas: stored.ModifyIndex } : { action: 'none' };
 

@@ -1,32 +1,24 @@
-import type { ConfigEntryKind } from '@lictor/protocol/internal';
-import { type KubeObject, type ResourceType, resourceType } from '../api/resources.ts';
+import { type ConfigEntryKind, schema } from '@lictor/protocol/internal';
+import { type KubeObject, type ResourceType, resourceType, type Sparse } from '../api/resources.ts';
 import { GROUP } from '../common/names.ts';
+
+const { integer, list, object, string } = schema;
 
 export const VERSION = 'v1alpha1';
 
-export interface ResourceCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly lastTransitionTime?: string;
-}
+export const syncStatus = object({
+  conditions: list(object({ type: string(), status: string(), reason: string(), message: string(), lastTransitionTime: string() })),
+  lastSyncedTime: string(),
+  observedGeneration: integer(),
+});
+export const peeringStatus = object({
+  ...syncStatus.fields,
+  secret: object({ name: string(), key: string(), backend: string(), resourceVersion: string() }),
+  latestPeeringVersion: integer(),
+});
 
-export interface SecretReference {
-  readonly name?: string;
-  readonly key?: string;
-  readonly backend?: string;
-  readonly resourceVersion?: string;
-}
-
-export interface ResourceStatus {
-  readonly conditions?: readonly ResourceCondition[];
-  readonly lastSyncedTime?: string;
-  readonly observedGeneration?: number;
-  /** Only a peering has this and the next field. */
-  readonly secret?: SecretReference;
-  readonly latestPeeringVersion?: number;
-}
+export type ResourceStatus = Sparse<schema.Infer<typeof peeringStatus>>;
+export type ResourceCondition = NonNullable<ResourceStatus['conditions']>[number];
 
 export interface Resource extends KubeObject {
   readonly spec?: Readonly<Record<string, unknown>>;

@@ -8,10 +8,10 @@ import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
 import { GROUP, releaseLabels } from '../common/names.ts';
 import { type Claimant, Claims } from './claims.ts';
-import { refusalOf } from './entry-keeper.ts';
+import { refusalOf } from './entry-reconciler.ts';
 import { PEERING_ACCEPTORS, PEERING_KINDS, type Resource } from './kinds.ts';
 import { PEERING_VERSION, type PeeringRequest, readPeering } from './peering-spec.ts';
-import { failure, StatusWriter, type SyncVerdict } from './status.ts';
+import { failure, StatusWriter, type SyncResult } from './status.ts';
 
 /** The label of a Secret with a token. The controller follows such Secrets, and writes and deletes no other. */
 const TOKEN_LABEL = `${GROUP}/peering-token`;
@@ -59,14 +59,14 @@ class PeeringReconciler {
 
   async reconcile(name: string): Promise<void> {
     const claimants = this.#claims.of(name);
-    const { holder, leaving } = claimants;
-    await this.#status.dismissOthers(claimants);
+    const { holder, terminating } = claimants;
+    await this.#status.reportConflicts(claimants);
     if (!this.#context.settings.global.peering.enabled)
-      return holder === undefined ? this.#status.release(leaving) : this.#status.report(holder, DISABLED);
-    if (holder === undefined) return this.#reportingFailure(leaving, () => this.#remove(name, leaving));
+      return holder === undefined ? this.#status.removeFinalizers(terminating) : this.#status.report(holder, DISABLED);
+    if (holder === undefined) return this.#reportingFailure(terminating, () => this.#remove(name, terminating));
     const { value: request, problems } = readPeering(holder.resource);
     if (problems !== undefined) return this.#status.report(holder, failure('ValidationError', ...problems));
-    const held = await this.#status.hold(holder);
+    const held = await this.#status.addFinalizer(holder);
     return this.#reportingFailure([held], async () => this.#status.report(held, await this.#ensure(held, request)));
   }
 
@@ -81,15 +81,15 @@ class PeeringReconciler {
     }
   }
 
-  async #remove(name: string, leaving: readonly Claimant[]): Promise<void> {
+  async #remove(name: string, terminating: readonly Claimant[]): Promise<void> {
     const { servers, signal } = this.#context;
     const peering = await this.#readPeering(name);
-    if (peering !== undefined && this.#isOurs(peering, leaving)) await servers.peering.delete(name, { signal });
-    for (const { kind, resource } of leaving) if (kind === PEERING_ACCEPTORS) await this.#deleteToken(recordedSecretOf(resource));
-    await this.#status.release(leaving);
+    if (peering !== undefined && this.#isOurs(peering, terminating)) await servers.peering.delete(name, { signal });
+    for (const { kind, resource } of terminating) if (kind === PEERING_ACCEPTORS) await this.#deleteToken(recordedSecretOf(resource));
+    await this.#status.removeFinalizers(terminating);
   }
 
-  async #ensure(claim: Claimant, request: PeeringRequest): Promise<SyncVerdict> {
+  async #ensure(claim: Claimant, request: PeeringRequest): Promise<SyncResult> {
     const { name, namespace } = claim.resource.metadata;
     const peering = await this.#readPeering(name);
     if (peering !== undefined && !this.#isOurs(peering, [claim]))

@@ -6,10 +6,10 @@ import { WorkQueue } from '../api/work-queue.ts';
 import { CLUSTER_META } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
 import type { Claimant } from './claims.ts';
-import { refusalOf } from './entry-keeper.ts';
+import { refusalOf } from './entry-reconciler.ts';
 import { REGISTRATIONS, type Resource } from './kinds.ts';
 import { type RegistrationSpec, readRegistration, serviceIdOf, toCatalogRegistration } from './registration-spec.ts';
-import { failure, StatusWriter, type SyncVerdict } from './status.ts';
+import { failure, StatusWriter, type SyncResult } from './status.ts';
 
 /** The meta by which an instance names its resource, and the spec from which it was made. */
 const RESOURCE_META = 'k8s-registration';
@@ -58,7 +58,7 @@ export async function followRegistrations(clusterId: string, context: Controller
     return { exists: instance !== undefined, isOurs, digest: meta[SPEC_META] };
   }
 
-  async function register(resource: Resource, spec: RegistrationSpec): Promise<SyncVerdict> {
+  async function register(resource: Resource, spec: RegistrationSpec): Promise<SyncResult> {
     const { name } = resource.metadata;
     const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 16);
     const found = await inspect(resource, spec);
@@ -109,14 +109,14 @@ export async function followRegistrations(clusterId: string, context: Controller
     const { value: spec, problems } = readRegistration(resource, settings.global.datacenter);
     if (resource.metadata.deletionTimestamp !== undefined) {
       await reportingFailure(claim, remove(resource, spec));
-      return status.release([claim]);
+      return status.removeFinalizers([claim]);
     }
     if (problems !== undefined) return status.report(claim, failure('ValidationError', ...problems));
-    const held = await status.hold(claim);
-    const verdict = await reportingFailure(held, register(held.resource, spec));
-    await status.report(held, verdict);
+    const held = await status.addFinalizer(claim);
+    const result = await reportingFailure(held, register(held.resource, spec));
+    await status.report(held, result);
     // No watch tells when the place has become free, so the queue must try again.
-    if (!verdict.isSynced) throw new Error(verdict.message);
+    if (!result.isSynced) throw new Error(result.message);
   }
 
   const queue = new WorkQueue(reconcile, context);

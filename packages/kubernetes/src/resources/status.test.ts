@@ -47,7 +47,7 @@ describe('the status of a resource', () => {
     const patch = async (_type: unknown, _name: unknown, body: object, subresource?: string): Promise<number> =>
       subresource === 'status' ? written.push(body) : Promise.reject(new Error('denied'));
     const writer = new StatusWriter({ kube: { patch } as unknown as KubeApi, clock: new FakeClock() });
-    await expect(writer.hold(claim())).rejects.toThrow('denied');
+    await expect(writer.addFinalizer(claim())).rejects.toThrow('denied');
     expect(written).toMatchObject([
       { status: { conditions: [{ reason: 'ConsulPatchError', message: 'cannot add the finalizer: denied' }] } },
     ]);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@lictor/base';
 import type { KubeDeps } from '../api/informer.ts';
 import { isConflict, isNotFound } from '../api/kube-api.ts';
-import { type Claimant, type Claimants, describeRival } from './claims.ts';
+import { type Claimant, type Claimants, describeConflict } from './claims.ts';
 import { type ResourceCondition, finalizerOf, REGISTRATIONS, type Resource, type ResourceStatus } from './kinds.ts';
 
 /** The first four reasons are consul-k8s's. */
@@ -16,7 +16,7 @@ export type FailureReason =
   | 'ValidationError';
 
 /** What the condition `Synced` shall say. */
-export type SyncVerdict =
+export type SyncResult =
   | {
       readonly isSynced: true;
       /** Whether this attempt has changed something at the servers. */
@@ -29,7 +29,7 @@ export type SyncVerdict =
 
 const MAX_MESSAGE_LENGTH = 2048;
 
-export function failure(reason: FailureReason, ...messages: readonly string[]): SyncVerdict {
+export function failure(reason: FailureReason, ...messages: readonly string[]): SyncResult {
   return { isSynced: false, reason, message: messages.join('; ') };
 }
 
@@ -37,26 +37,26 @@ export function syncedConditionOf({ status }: Resource): ResourceCondition | und
   return status?.conditions?.find(({ type }) => type === 'Synced');
 }
 
-/** Returns the status that states a verdict, or undefined when the resource has it already. */
-export function nextStatus({ kind, resource }: Claimant, verdict: SyncVerdict, now: string): ResourceStatus | undefined {
+/** Returns the status that states a result, or undefined when the resource has it already. */
+export function nextStatus({ kind, resource }: Claimant, result: SyncResult, now: string): ResourceStatus | undefined {
   const { status = {}, metadata } = resource;
   const before = syncedConditionOf(resource);
-  const state = verdict.isSynced ? 'True' : 'False';
+  const state = result.isSynced ? 'True' : 'False';
   const said = {
     status: state,
-    ...(verdict.reason !== undefined && { reason: verdict.reason }),
-    ...(verdict.message !== undefined && { message: verdict.message.slice(0, MAX_MESSAGE_LENGTH) }),
+    ...(result.reason !== undefined && { reason: result.reason }),
+    ...(result.message !== undefined && { message: result.message.slice(0, MAX_MESSAGE_LENGTH) }),
     lastTransitionTime: (before?.status === state ? before.lastTransitionTime : undefined) ?? now,
   };
   // The definitions of consul-k8s drop observedGeneration. If its absence moved the time, each write would lead to the next.
   const isNewGeneration = (status.observedGeneration ?? metadata.generation) !== metadata.generation;
-  const hasSynced = verdict.isSynced && (verdict.wasWritten || isNewGeneration || before?.status !== 'True');
+  const hasSynced = result.isSynced && (result.wasWritten || isNewGeneration || before?.status !== 'True');
   const next: ResourceStatus = {
     ...status,
     conditions: (kind === REGISTRATIONS ? ['Synced', 'Registered'] : ['Synced']).map((type) => ({ type, ...said })),
     ...(metadata.generation !== undefined && { observedGeneration: metadata.generation }),
     ...(hasSynced && { lastSyncedTime: now }),
-    ...(verdict.isSynced && verdict.details),
+    ...(result.isSynced && result.details),
   };
   return isDeepStrictEqual(next, status) ? undefined : next;
 }
@@ -69,17 +69,17 @@ export class StatusWriter {
     this.#deps = deps;
   }
 
-  async report(claim: Claimant, verdict: SyncVerdict): Promise<void> {
+  async report(claim: Claimant, result: SyncResult): Promise<void> {
     // Kubernetes keeps times in whole seconds.
     const now = new Date(this.#deps.clock.now()).toISOString().replace(/\.\d+Z$/, 'Z');
-    const status = nextStatus(claim, verdict, now);
+    const status = nextStatus(claim, result, now);
     if (status !== undefined) await this.#patch(claim, {}, status);
   }
 
   /** Gives a resource its finalizer, and returns it as it is then. Call this before anything is written for it. */
-  async hold(claim: Claimant): Promise<Claimant> {
+  async addFinalizer(claim: Claimant): Promise<Claimant> {
     const { finalizers = [] } = claim.resource.metadata;
-    if (isHeld(claim)) return claim;
+    if (hasFinalizer(claim)) return claim;
     try {
       return await this.#patch(claim, { finalizers: [...finalizers, finalizerOf(claim.kind)] });
     } catch (error) {
@@ -89,18 +89,18 @@ export class StatusWriter {
   }
 
   /** Lets resources that are being deleted go. */
-  async release(claims: readonly Claimant[]): Promise<void> {
-    for (const claim of claims.filter(isHeld)) {
+  async removeFinalizers(claims: readonly Claimant[]): Promise<void> {
+    for (const claim of claims.filter(hasFinalizer)) {
       await this.#patch(claim, { finalizers: claim.resource.metadata.finalizers?.filter((name) => name !== finalizerOf(claim.kind)) });
     }
   }
 
-  /** Tells the rivals of a holder why they have no effect, and lets those go that the holder has replaced. */
-  async dismissOthers({ holder, rivals, leaving }: Claimants): Promise<void> {
+  /** Tells the duplicates of a holder why they have no effect, and lets those go that the holder has replaced. */
+  async reportConflicts({ holder, duplicates, terminating }: Claimants): Promise<void> {
     if (holder === undefined) return;
-    const verdict = failure('ExternallyManagedConfigError', describeRival(holder.kind.kind, holder.resource));
-    for (const rival of rivals) await this.report(rival, verdict);
-    await this.release(leaving);
+    const result = failure('ExternallyManagedConfigError', describeConflict(holder.kind.kind, holder.resource));
+    for (const duplicate of duplicates) await this.report(duplicate, result);
+    await this.removeFinalizers(terminating);
   }
 
   async #patch({ kind, resource }: Claimant, metadata: object, status?: ResourceStatus): Promise<Claimant> {
@@ -115,6 +115,6 @@ export class StatusWriter {
   }
 }
 
-export function isHeld({ kind, resource }: Claimant): boolean {
+export function hasFinalizer({ kind, resource }: Claimant): boolean {
   return resource.metadata.finalizers?.includes(finalizerOf(kind)) === true;
 }

@@ -1,7 +1,7 @@
 import { SERVICES } from '../api/resources.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { nameStoreOf } from '../identity/name-store.ts';
-import type { VirtualIp } from '../pods/address-book.ts';
+import type { VirtualIp } from '../pods/virtual-ip-index.ts';
 import { clusterIpOf } from '../pods/mesh-services.ts';
 import { virtualIpsOf } from '../pods/virtual-ips.ts';
 import { Claims } from './claims.ts';
@@ -26,9 +26,9 @@ export async function followVirtualIps(context: ControllerContext): Promise<void
   const offered = new Map<string, readonly VirtualIp[]>();
 
   const update = (name: string): void => {
-    const { holder, rivals } = claims.of(name);
+    const { holder, duplicates } = claims.of(name);
     // The holder keeps its address while it is out of sync, because its last entry is still in effect.
-    const owners = [holder ?? [], rivals.filter(({ resource }) => syncedConditionOf(resource)?.status === 'True')].flat();
+    const owners = [holder ?? [], duplicates.filter(({ resource }) => syncedConditionOf(resource)?.status === 'True')].flat();
     const offers = [...new Set(owners.map(({ resource }) => resource.metadata.namespace ?? ''))]
       .flatMap((namespace) => services.list(namespace).filter(({ metadata }) => names.meshNameOf(namespace, metadata.name) === name))
       .flatMap((service) => clusterIpOf(service) ?? [])

@@ -1,7 +1,6 @@
 import { runToEnd } from '@lictor/base';
 import { describe, expect, it } from 'vitest';
-import { batchesOf } from './batches.ts';
-import { type CopyChange, copyChangesOf, type StoredCopy } from './copies.ts';
+import { batchesOf, type CopyChange, copyChangesOf, type StoredCopy } from './copies.ts';
 import type { ServiceTarget } from './targets.ts';
 
 /** This is the ID that consul-k8s gives the service web at 10.1.0.1. */

@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { hash } from 'node:crypto';
 import type { Steps } from '@lictor/base';
 import { foldName, type NodeService } from '@lictor/protocol/internal';
@@ -7,6 +8,10 @@ import { CLUSTER_META } from '../common/cluster-id.ts';
 import { fingerprintOf } from '../pods/instances.ts';
 import type { CopyOptions } from './annotations.ts';
 import type { Endpoint, ServiceTarget } from './targets.ts';
+
+/** These are the servers' limit of operations in a transaction, and half of their default for its size. */
+const MAX_OPERATIONS = 128;
+const MAX_BYTES = 256 * 1024;
 
 export const SOURCE_META = { 'external-source': 'kubernetes' } as const;
 const NAMESPACE_META = 'external-k8s-ns';
@@ -53,6 +58,22 @@ export function* copyChangesOf(originals: readonly Original[], stored: readonly 
     changes.push([{ Service: { Verb: 'delete-cas', Node: owner.node, Service } }]);
   }
   return changes.filter((change) => change.length > 0);
+}
+
+/** Joins changes, in their order, into few transactions that the servers accept. */
+export function* batchesOf(changes: readonly CopyChange[]): Generator<TxnOperationRequest[], void, void> {
+  let batch: TxnOperationRequest[] = [];
+  let batchBytes = 0;
+  for (const change of changes) {
+    const bytes = Buffer.byteLength(JSON.stringify(change));
+    if (batch.length > 0 && (batch.length + change.length > MAX_OPERATIONS || batchBytes + bytes > MAX_BYTES)) {
+      yield batch;
+      [batch, batchBytes] = [[], 0];
+    }
+    batch.push(...change);
+    batchBytes += bytes;
+  }
+  if (batch.length > 0) yield batch;
 }
 
 /**

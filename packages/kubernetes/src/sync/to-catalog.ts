@@ -1,15 +1,21 @@
 import { SliceQueue } from '@lictor/base/system';
 import { foldName } from '@lictor/protocol/internal';
+import type { Answer, QueryOptions } from '@lictor/sdk';
 import { SERVICES } from '../api/resources.ts';
 import { WorkQueue } from '../api/work-queue.ts';
 import { transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
-import { batchesOf } from './batches.ts';
-import { copyChangesOf, type CopyOwner, type Original, SOURCE_META, type StoredCopy } from './copies.ts';
-import { followMeshNames } from './mesh-names.ts';
+import { batchesOf, copyChangesOf, type CopyOwner, type Original, SOURCE_META, type StoredCopy } from './copies.ts';
 import { Originals } from './originals.ts';
-import { Versions } from './versions.ts';
+
+/** A row of the catalog, with the name of its service. */
+type Row = readonly [name: string, modifyIndex: number];
+
+/** No list has this version, so the next one reports the name. */
+const UNSETTLED = '';
+
+const IN_MESH = 'ServiceKind != "" or ServiceConnect.Native == true';
 
 /** The lists of the node have all copies, and only serve to repair what others have changed, so they are read at most this often. */
 const DRIFT_INTERVAL_MS = 1000;
@@ -57,26 +63,20 @@ export class CatalogCopier {
 
   async #followInstances(): Promise<void> {
     const { catalog } = this.#context.servers;
-    const lists = followServers(
-      'the copies in the catalog',
-      (query) => catalog.nodeServices(this.#owner.node, query),
-      this.#context,
-      DRIFT_INTERVAL_MS,
-    );
+    const lists = this.#follow('the copies in the catalog', (query) => catalog.nodeServices(this.#owner.node, query));
     for await (const list of lists)
       this.#addAll(this.#instanceVersions.changedIn((list?.Services ?? []).map((row) => [row.Service, row.ModifyIndex ?? 0])));
   }
 
   async #followChecks(): Promise<void> {
     const { health } = this.#context.servers;
-    const lists = followServers(
-      'the checks of the copies',
-      (query) => health.node(this.#owner.node, query),
-      this.#context,
-      DRIFT_INTERVAL_MS,
-    );
+    const lists = this.#follow('the checks of the copies', (query) => health.node(this.#owner.node, query));
     for await (const list of lists)
       this.#addAll(this.#checkVersions.changedIn(list.filter(isOfService).map((row) => [row.ServiceName, row.ModifyIndex])));
+  }
+
+  #follow<T>(subject: string, ask: Parameters<typeof followServers<T>>[1]): AsyncIterable<T> {
+    return followServers(subject, ask, this.#context, DRIFT_INTERVAL_MS);
   }
 
   #addAll(names: Iterable<string>): void {
@@ -102,14 +102,9 @@ export class CatalogCopier {
     const { value: instances } = await servers.health.service(name, { signal });
     const stored = instances.filter(({ Node: node }) => foldName(node.Node) === foldName(this.#owner.node));
     const checks = stored.flatMap(({ Checks }) => Checks.filter(isOfService));
-    this.#instanceVersions.settle(
-      name,
-      stored.map(({ Service }) => Service.ModifyIndex),
-    );
-    this.#checkVersions.settle(
-      name,
-      checks.map(({ ModifyIndex }) => ModifyIndex),
-    );
+    const services = stored.map(({ Service }) => Service);
+    this.#instanceVersions.settle(name, services);
+    this.#checkVersions.settle(name, checks);
     return stored;
   }
 
@@ -128,6 +123,55 @@ export class CatalogCopier {
   }
 }
 
+/** Remembers which rows each name had when it was last read, so that a list of all rows shows which names to read again. */
+class Versions {
+  readonly #seen = new Map<string, string>();
+
+  /** Call this before a name is read or written, because a list that arrives meanwhile may already show a later change. */
+  unsettle(name: string): void {
+    this.#seen.set(name, UNSETTLED);
+  }
+
+  settle(name: string, rows: readonly { readonly ModifyIndex: number }[]): void {
+    if (rows.length === 0) this.#seen.delete(name);
+    else this.#seen.set(name, versionOf(rows.map(({ ModifyIndex }) => ModifyIndex)));
+  }
+
+  /** Returns the names, in small letters, whose rows in a list of all are not those that were read. */
+  changedIn(rows: readonly Row[]): string[] {
+    const listed = Map.groupBy(rows, ([name]) => foldName(name));
+    const isChanged = (name: string): boolean => this.#seen.get(name) !== versionOf(listed.get(name)?.map(([, index]) => index) ?? []);
+    return [...new Set([...listed.keys(), ...this.#seen.keys()])].filter(isChanged);
+  }
+}
+
 function isOfService({ ServiceID }: { readonly ServiceID: string }): boolean {
   return ServiceID !== '';
+}
+
+/** Yields the folded names that belong to the mesh: those of sidecars, gateways and native services, and those that sidecars stand for. */
+function followMeshNames(context: ControllerContext): AsyncGenerator<ReadonlySet<string>, void, void> {
+  const { servers, signal } = context;
+  const coveredBy = async (name: string): Promise<ReadonlySet<string>> => {
+    const { value: instances } = await servers.catalog.service(name, { signal });
+    return new Set(instances.flatMap(({ ServiceProxy }) => [name, ServiceProxy.DestinationServiceName || name]).map(foldName));
+  };
+  // The list of names does not say what a sidecar stands for, so the instances of each name are read until they have been found once.
+  let covered = new Map<string, ReadonlySet<string>>();
+  const ask = async (query: QueryOptions): Promise<Answer<ReadonlySet<string>>> => {
+    const { value, meta } = await servers.catalog.services({ ...query, filter: IN_MESH });
+    const current = new Map<string, ReadonlySet<string>>();
+    for (const name of Object.keys(value)) {
+      const known = covered.get(name);
+      current.set(name, known?.size ? known : await coveredBy(name));
+    }
+    covered = current;
+    return { value: new Set(current.values().flatMap((names) => names)), meta };
+  };
+  return followServers('the services of the mesh', ask, context);
+}
+
+/** A write raises the highest index, and a removal lowers the count. */
+function versionOf(modifyIndexes: readonly number[]): string {
+  return `${modifyIndexes.length} ${modifyIndexes.reduce((a, b) => Math.max(a, b), 0)}`;
 }

@@ -18,12 +18,12 @@ export async function serveWebhooks(context: ControllerContext, address: HostPor
   const configurations = webhookConfigurations(context);
   let issuerPem = '';
   let isTrusted = false;
-  const findObstacle = (): string | undefined => {
+  const findUnreadyReason = (): string | undefined => {
     const [untrusting] = configurations.find(([, informer]) => !informer.list().some((each) => hasBundle(each, issuerPem))) ?? [];
     isTrusted ||= untrusting === undefined;
     return isTrusted ? undefined : `the ${untrusting?.kind} ${namesOf(settings).controller} is missing, or does not have the CA yet`;
   };
-  const server = new WebhookServer({ handlers, findObstacle }, context);
+  const server = new WebhookServer({ handlers, findUnreadyReason }, context);
   await server.listen(address);
   keepCertificate(context, (certificate, authorityPem) => {
     server.useCertificate(certificate);

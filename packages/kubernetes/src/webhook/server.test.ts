@@ -12,10 +12,10 @@ import { LINGER_MS, MAX_REVIEW_BYTES, WebhookServer } from './server.ts';
 
 const REVIEW = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: { uid: 'u', object: { metadata: {} } } };
 
-async function serve(handler: AdmissionHandler, findObstacle = (): string | undefined => undefined) {
+async function serve(handler: AdmissionHandler, findUnreadyReason = (): string | undefined => undefined) {
   const deps = { clock: new FakeClock(Date.now()), random: seededRandom(1), logger: new MemoryLogger() };
   const authority = await createAuthority(deps);
-  const server = new WebhookServer({ handlers: { '/pods': handler }, findObstacle }, deps);
+  const server = new WebhookServer({ handlers: { '/pods': handler }, findUnreadyReason }, deps);
   const address = { host: '127.0.0.1', port: await freePort() };
   await server.listen(address);
   server.useCertificate(await issueCertificate(authority, ['localhost'], deps));

@@ -17,7 +17,7 @@ export const LINGER_MS = 5000;
 export interface WebhookRoutes {
   readonly handlers: Readonly<Record<string, AdmissionHandler>>;
   /** Returns the reason for which `GET /ready` fails, if there is one. */
-  findObstacle(): string | undefined;
+  findUnreadyReason(): string | undefined;
 }
 
 /** The HTTPS server that the API server calls. It completes no handshake before it has a certificate. */
@@ -62,7 +62,7 @@ export class WebhookServer {
 
   async #reply({ message, path }: PageRequest): Promise<PageReply> {
     if (message.method === 'GET' && path === '/ready') {
-      const obstacle = this.#isStopping ? 'the controller is stopping' : this.#routes.findObstacle();
+      const obstacle = this.#isStopping ? 'the controller is stopping' : this.#routes.findUnreadyReason();
       return obstacle === undefined ? [200, 'ready\n'] : [503, `${obstacle}\n`];
     }
     const handler = message.method === 'POST' && path.startsWith('/') ? this.#routes.handlers[path] : undefined;

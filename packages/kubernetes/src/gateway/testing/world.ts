@@ -5,7 +5,7 @@ import { type EndpointSlice, keyOf, type KubeObject, type Pod, type Service } fr
 import type { Settings } from '../../common/settings.ts';
 import { NameTable } from '../../identity/name-table.ts';
 import { PodSelection } from '../../pods/selection.ts';
-import type { EntryOutcome } from '../../resources/entry-keeper.ts';
+import type { EntryOutcome } from '../../resources/entry-reconciler.ts';
 import { settingsWith } from '../../testing/settings.ts';
 import type { Conditions, GatewayStatus, PolicyStatus, RouteKind, RouteStatus } from '../objects.ts';
 import { type Plan, translate } from '../translate.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { patchBetween } from './json-patch.ts';
+import { patchBetween } from './review.ts';
 
 describe('a JSON patch', () => {
   it('is empty for equal values', () => {

@@ -1,7 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
 import { releaseLabels } from '../common/names.ts';
 import { settingsWith } from '../testing/settings.ts';
-import { externalNamesOf, isExternalCopy } from './external-names.ts';
+import { externalNamesOf, isExternalCopy } from './to-kubernetes.ts';
 
 describe('the copies in Kubernetes', () => {
   const settings = settingsWith({ syncCatalog: { k8sPrefix: 'vm-' } });

@@ -1,6 +1,6 @@
 import { SetIndex } from '../common/set-index.ts';
 
-/** The word of a pod or a resource that a ClusterIP leads to a service of the mesh. */
+/** A ClusterIP that leads to a service of the mesh, according to one pod or resource. */
 export interface VirtualIp {
   readonly name: string;
   readonly address: string;
@@ -14,7 +14,7 @@ interface Offer {
 }
 
 /** Which service of the mesh each ClusterIP leads to. */
-export class AddressBook {
+export class VirtualIpIndex {
   readonly #offers = new Map<string, Map<string, Offer>>();
   readonly #addressesByName = new SetIndex<string>();
 

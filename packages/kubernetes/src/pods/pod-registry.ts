@@ -10,17 +10,17 @@ import { SetIndex } from '../common/set-index.ts';
 import { NameRegistry } from '../identity/name-registry.ts';
 import { nameStoreOf } from '../identity/name-store.ts';
 import type { LocalName } from '../identity/name-table.ts';
-import { CatalogWriter, type Tenants } from './catalog-writer.ts';
+import { CatalogWriter, type MeshPods } from './catalog-writer.ts';
 import { fingerprintOf } from './instances.ts';
 import { accountOf } from './mesh-services.ts';
-import type { Tenant } from './node-changes.ts';
+import type { MeshPod } from './node-changes.ts';
 import { byAge, isNodeReady, latestOwner, localityOf, ownAddressOf, serviceKeyOf } from './objects.ts';
 import { NO_PLAN, planPod, type PodPlan } from './pod-plan.ts';
 import { portProtocolsOf } from './protocols.ts';
 import { PodSelection, selects } from './selection.ts';
 import { type AddressSource, virtualIpsOf } from './virtual-ips.ts';
 
-export interface RosterSources {
+export interface PodSources {
   readonly pods: Informer<Pod>;
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
@@ -37,31 +37,31 @@ const SWITCH_OVERLAP_MS = 1000;
 const PARTLY_MESHED =
   'Some pods of this Service have no sidecar. Callers in the mesh reach those only while a ServiceDefaults sets mutualTLSMode to "permissive".';
 
-type Member = Tenant & Pick<PodPlan, 'virtualIps' | 'protocols' | 'problems'>;
+type PlannedPod = MeshPod & Pick<PodPlan, 'virtualIps' | 'protocols' | 'problems'>;
 
 /** Keeps the plan of each pod current, and passes its parts on to the registry of names, the catalog, the virtual IPs and the protocols. */
-export class Roster implements Tenants {
-  readonly #sources: RosterSources;
+export class PodRegistry implements MeshPods {
+  readonly #sources: PodSources;
   readonly #context: ControllerContext;
   readonly #names: NameRegistry;
   readonly #catalog: CatalogWriter;
   readonly #addresses: AddressSource;
   readonly #slices: SliceQueue;
   readonly #selection = new PodSelection();
-  readonly #members = new Map<string, Member>();
-  readonly #byNode = new SetIndex<Member>();
-  readonly #byAddress = new SetIndex<Member>();
+  readonly #plannedPods = new Map<string, PlannedPod>();
+  readonly #byNode = new SetIndex<PlannedPod>();
+  readonly #byAddress = new SetIndex<PlannedPod>();
   /** By the key of their Service, the slices with a ready pod outside the mesh. */
   readonly #slicesWithPlainPods = new SetIndex<string>();
   /** The keys of the pods whose plans may be out of date. */
   readonly #stale = new Set<string>();
   #planSoon = (): void => undefined;
 
-  constructor(sources: RosterSources, context: ControllerContext) {
+  constructor(sources: PodSources, context: ControllerContext) {
     const { clusterId, authMethod } = sources;
     this.#sources = sources;
     this.#context = context;
-    this.#names = new NameRegistry({ clusterId, authMethod, onVerdict: (key) => this.#touch(key) }, context);
+    this.#names = new NameRegistry({ clusterId, authMethod, onClaimChange: (key) => this.#touch(key) }, context);
     this.#catalog = new CatalogWriter(this, clusterId, context);
     this.#addresses = virtualIpsOf(context).addSource();
     this.#slices = new SliceQueue(context.clock);
@@ -97,19 +97,19 @@ export class Roster implements Tenants {
   }
 
   *problems(): Iterable<ObjectProblem> {
-    for (const { pod, problems } of this.#members.values())
+    for (const { pod, problems } of this.#plannedPods.values())
       for (const { message } of problems) yield { kind: PODS.kind, metadata: pod.metadata, message };
   }
 
-  tenantsOf(node: string): Tenant[] {
-    return [...this.#byNode.get(node)].filter((member) => this.#isTenant(member)).sort((a, b) => byAge(a.pod, b.pod));
+  podsOn(node: string): MeshPod[] {
+    return [...this.#byNode.get(node)].filter((planned) => this.#belongsInCatalog(planned)).sort((a, b) => byAge(a.pod, b.pod));
   }
 
   onRegistered({ metadata }: Pod): void {
-    for (const { name } of this.#members.get(keyOf(metadata))?.virtualIps ?? []) this.#addresses.touch(name);
+    for (const { name } of this.#plannedPods.get(keyOf(metadata))?.virtualIps ?? []) this.#addresses.touch(name);
   }
 
-  #isTenant({ pod, wanted }: Member): boolean {
+  #belongsInCatalog({ pod, wanted }: PlannedPod): boolean {
     if (wanted?.length === 0 || !isNodeReady(this.#nodeOf(pod))) return false;
     const rivals = this.#byAddress.get(ownAddressOf(pod) ?? '');
     return rivals.size < 2 || latestOwner([...rivals].map((rival) => rival.pod)) === pod;
@@ -175,17 +175,17 @@ export class Roster implements Tenants {
     const { claims, needed, instances, virtualIps, protocols, problems } = pod === undefined ? NO_PLAN : this.#planOf(pod);
     for (const { namespace, name } of claims) nameStoreOf(this.#context).table.hold(namespace, name);
     this.#names.setClaims(key, claims);
-    const previous = this.#members.get(key);
+    const previous = this.#plannedPods.get(key);
     this.#selection.replacePod(pod, previous?.pod);
     this.#addresses.replace(virtualIps, previous?.virtualIps ?? []);
     portProtocolsOf(this.#context).replace(protocols, previous?.protocols ?? []);
     if (previous !== undefined) this.#index(previous, 'delete');
-    if (pod === undefined) return void this.#members.delete(key);
+    if (pod === undefined) return void this.#plannedPods.delete(key);
     const isSettled = instances.length === 0 || needed.every((claim) => this.#names.isGranted(claim));
     const wanted = isSettled ? instances.map((instance) => ({ instance, fingerprint: fingerprintOf(instance) })) : undefined;
-    const member = { pod, wanted, virtualIps, protocols, problems };
-    this.#members.set(key, member);
-    this.#index(member, 'add');
+    const planned = { pod, wanted, virtualIps, protocols, problems };
+    this.#plannedPods.set(key, planned);
+    this.#index(planned, 'add');
   }
 
   #planOf(pod: Pod): PodPlan {
@@ -208,14 +208,14 @@ export class Roster implements Tenants {
     return plan;
   }
 
-  /** Files a pod under its node and its address, or takes it out, and has the nodes looked at for which that matters. */
-  #index(member: Member, change: 'add' | 'delete'): void {
-    const { pod } = member;
+  /** Adds a pod to the indexes by node and address, or removes it, and queues the affected nodes. */
+  #index(planned: PlannedPod, change: 'add' | 'delete'): void {
+    const { pod } = planned;
     if (!pod.status?.podIP) return;
-    const nodeOf = ({ pod: { spec } }: Member): string => catalogNodeOf(spec?.nodeName ?? '');
+    const nodeOf = ({ pod: { spec } }: PlannedPod): string => catalogNodeOf(spec?.nodeName ?? '');
     const address = ownAddressOf(pod);
-    this.#byNode[change](nodeOf(member), member);
-    if (address !== undefined) this.#byAddress[change](address, member);
-    for (const affected of [member, ...this.#byAddress.get(address ?? '')]) this.#catalog.touch(nodeOf(affected));
+    this.#byNode[change](nodeOf(planned), planned);
+    if (address !== undefined) this.#byAddress[change](address, planned);
+    for (const affected of [planned, ...this.#byAddress.get(address ?? '')]) this.#catalog.touch(nodeOf(affected));
   }
 }
