@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type BlockingQuery, type Cursor, followQuery } from './blocking-query.ts';
-import type { Clock } from './ports/index.ts';
+import type { Clock } from './ports/clock.ts';
 
 /** Follows a server that gives these answers at once, on a clock that skips all pauses. It returns the queries and the rounds as text. */
 async function follow(answers: readonly (Cursor | Error)[], options: Partial<BlockingQuery<Cursor>> = {}): Promise<string[]> {

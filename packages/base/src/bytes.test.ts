@@ -1,5 +1,6 @@
+import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { compactBytes, freeBytes } from './bytes.ts';
+import { compactBytes, freeBytes, partsOf } from './bytes.ts';
 
 it('keeps a view that fills most of its buffer, and copies a smaller one into a buffer of its own size', () => {
   const whole = Buffer.alloc(800, 'bytes');
@@ -14,4 +15,19 @@ it('frees a large buffer, but not a small one, a shared one or one of which it i
   const views = [Buffer.alloc(100_000), Buffer.alloc(1000), new Uint8Array(new SharedArrayBuffer(100_000)), whole.subarray(1)];
   for (const view of views) freeBytes(view);
   expect(views.map(({ length }) => length)).toEqual([0, 1000, 100_000, 99_999]);
+});
+
+it.each([
+  [[], ['.']],
+  [['ab', 'c'], ['abc.']],
+  [
+    ['a', 'bcdefg', ''],
+    ['abc', 'def', 'g.'],
+  ],
+])('cuts %j into the parts %j', async (chunks, expected) => {
+  const parts: string[] = [];
+  for await (const { bytes, isLast } of partsOf(Readable.from(chunks.map((chunk) => Buffer.from(chunk))), 3)) {
+    parts.push(Buffer.from(bytes).toString() + (isLast ? '.' : ''));
+  }
+  expect(parts).toEqual(expected);
 });

@@ -1,3 +1,11 @@
+/** Bytes in pieces of any size. */
+export type Parts = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+export interface Part {
+  readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly isLast: boolean;
+}
+
 /** Whether `bytes` has `part` at `start`. For a short part this loop is faster than a call of `Buffer.compare`. */
 export function hasAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
   if (start + part.length > bytes.length) return false;
@@ -23,4 +31,23 @@ const MIN_FREED_BYTES = 32 * 1024;
  */
 export function freeBytes({ buffer, length }: Uint8Array): void {
   if (length >= MIN_FREED_BYTES && length === buffer.byteLength && buffer instanceof ArrayBuffer) buffer.transfer(0);
+}
+
+/** Cuts a stream into parts of `partBytes`, of which the last may be shorter. An empty stream has one empty part. */
+export async function* partsOf(content: Parts, partBytes: number): AsyncGenerator<Part, void> {
+  let part = new Uint8Array(partBytes);
+  let filled = 0;
+  for await (let rest of content) {
+    while (rest.length > 0) {
+      if (filled === partBytes) {
+        yield { bytes: part, isLast: false };
+        [part, filled] = [new Uint8Array(partBytes), 0];
+      }
+      const taken = rest.subarray(0, partBytes - filled);
+      part.set(taken, filled);
+      filled += taken.length;
+      rest = rest.subarray(taken.length);
+    }
+  }
+  yield { bytes: part.subarray(0, filled), isLast: true };
 }

@@ -1,4 +1,19 @@
-import { WeakValueMap } from './weak-value-map.ts';
+/** A map whose entries last only as long as something else holds their values. It shares equal things without a limit or a timer. */
+export class WeakValueMap<Key, Value extends object> {
+  readonly #references = new Map<Key, WeakRef<Value>>();
+  readonly #collected = new FinalizationRegistry<Key>((key) => {
+    if (this.get(key) === undefined) this.#references.delete(key);
+  });
+
+  get(key: Key): Value | undefined {
+    return this.#references.get(key)?.deref();
+  }
+
+  set(key: Key, value: Value): void {
+    this.#references.set(key, new WeakRef(value));
+    this.#collected.register(value, key);
+  }
+}
 
 /** Caches a function's results by the identity of its argument, which must not change. */
 export function memoised<Key extends object, Value extends object | string>(compute: (key: Key) => Value): (key: Key) => Value {
@@ -23,4 +38,23 @@ export class SharedResults<Value extends object> {
     if (value === undefined) this.#known.set(key, (value = compute()));
     return value;
   }
+}
+
+/**
+ * Returns a function that creates a value at its first call and keeps it, so that a start pays only for the values that it uses. A pattern
+ * with a Unicode class such as `\p{L}` takes half a millisecond to create.
+ */
+export function lazyValue<T extends object>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
+}
+
+/** Like `lazyValue`, but a failure is not kept: code that cannot be loaded at the limit of open files can be loaded later. */
+export function lazyPromise<T>(load: () => Promise<T>): () => Promise<T> {
+  let loading: Promise<T> | undefined;
+  return () =>
+    (loading ??= load().catch((error: unknown) => {
+      loading = undefined;
+      throw error;
+    }));
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lazyPromise } from './lazy-value.ts';
+import { lazyPromise } from './memoised.ts';
 import { isShortage } from './shortage.ts';
 
 const failure = (fields: object): Error => Object.assign(new Error('failed'), fields);

@@ -14,3 +14,17 @@ export function toError(thrown: unknown): Error {
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Returns the `code` of an error, such as `ENOENT`, or undefined for a thrown value without one. */
+export function errorCodeOf(thrown: unknown): string | undefined {
+  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : undefined;
+}
+
+/** Returns undefined for a text that is not JSON. The parser's error is dropped, because it quotes the text. */
+export function maybeParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,11 +1,11 @@
 import type { Caller } from './clients/caller.ts';
 import type { ClientAgent } from './clients/client-agent.ts';
+import { kvWrite } from './clients/world.ts';
 import { type Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import type { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
-import type { Observers } from './observers/observers.ts';
+import { type Observers, Violation } from './observers/observers.ts';
 import type { Scheduler } from './time/scheduler.ts';
-import { Violation } from './violation.ts';
 
 export interface ConvergencePhaseDeps {
   readonly cluster: Cluster;
@@ -44,22 +44,12 @@ export class ConvergencePhase {
       'all calls are answered',
       () => [...caller.pending].map(({ process, method, sinceMs }) => `${method} at ${process.machine.name} since ${sinceMs}`).join('; '),
     );
-    await this.#until(
-      () => this.#isConverged(),
-      CONVERGED_WITHIN_MS,
-      'all servers have the same state',
-      () => this.#describe(),
-    );
+    await this.#until(() => this.#isConverged(), CONVERGED_WITHIN_MS, 'all servers have the same state');
     await this.#callAllServers();
     const findDifference = (): string => this.#deps.agents.flatMap((agent) => agent.findDifference() ?? []).join('; ');
     await this.#until(() => findDifference() === '', AGENTS_WITHIN_MS, 'client agents agree with the servers', findDifference);
     await this.#until(() => !this.#hasExpiringSessions(), SESSIONS_END_WITHIN_MS, 'abandoned sessions end');
-    await this.#until(
-      () => this.#isConverged(),
-      CONVERGED_WITHIN_MS,
-      'all servers have the same state',
-      () => this.#describe(),
-    );
+    await this.#until(() => this.#isConverged(), CONVERGED_WITHIN_MS, 'all servers have the same state');
     this.#checkAcknowledged();
   }
 
@@ -81,7 +71,7 @@ export class ConvergencePhase {
         if (answer.kind !== 'ok') failures.push(`${process.machine.name}: ${answer.kind} ${answer.code ?? ''}`);
       };
       const hooks = { withinMs: 10_000, after: noteFailure };
-      const entry = { Key: 'calm', Value: Buffer.from(process.nodeId), Flags: 0, Session: '', ModifyIndex: 0 };
+      const entry = kvWrite('calm', process.nodeId);
       void caller.call(process, 'KVS.Apply', { operation: 'set', entry }, {}, hooks);
       for (const consistency of ['default', 'consistent', 'stale'] as const) {
         void caller.call(process, 'KVS.Get', { key: 'calm' }, { query: { consistency } }, hooks);

@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/base';
+import { type Random, randomItem } from '@lictor/base';
 import type { LinkConditions } from './network/links.ts';
 
 /** The kinds and rates of faults in one simulation, drawn from its seed. Different mistakes show under different faults. */
@@ -38,32 +38,31 @@ export interface FaultPlan {
 }
 
 export function drawFaultPlan(random: Random): FaultPlan {
-  const pick = <T>(items: readonly [T, ...T[]]): T => items[Math.floor(random.float() * items.length)] ?? items[0];
   const chance = (rate: number): boolean => random.float() < rate;
   const plan = {
-    faultsMs: pick([10_000, 15_000, 20_000]),
-    servers: pick([3, 3, 3, 4, 5]),
-    newcomers: pick([0, 0, 1]),
+    faultsMs: randomItem(random, [10_000, 15_000, 20_000]),
+    servers: randomItem(random, [3, 3, 3, 4, 5]),
+    newcomers: randomItem(random, [0, 0, 1]),
     links: {
-      delayMs: pick([1, 5, 30]),
-      slowDelayMs: pick([5, 50, 400]),
-      lossRate: pick([0, 0.02, 0.15]),
+      delayMs: randomItem(random, [1, 5, 30]),
+      slowDelayMs: randomItem(random, [5, 50, 400]),
+      lossRate: randomItem(random, [0, 0.02, 0.15]),
       isOrdered: chance(0.5),
-      breakRate: pick([0, 0.01, 0.05]),
+      breakRate: randomItem(random, [0, 0.01, 0.05]),
     },
-    diskMs: pick([1, 4, 20, 60]),
-    drift: pick([0, 0.01, 0.1]),
-    faultEveryMs: pick([300, 800, 2000]),
-    operatorEveryMs: pick([500, 1000, 3000]),
-    downMs: pick([100, 1000, 4000]),
-    leaderFaultRate: pick([0, 0, 0.4]),
-    snapshotEntries: pick([20, 50, 200, 1000]),
-    snapshotIntervalMs: pick([0, 200, 2000]),
-    trailingEntries: pick([1, 10, 100]),
-    kvClients: pick([3, 6, 10]),
-    lockClients: pick([1, 2, 4]),
-    watchers: pick([1, 3, 5]),
-    thinkMs: pick([30, 100, 300]),
+    diskMs: randomItem(random, [1, 4, 20, 60]),
+    drift: randomItem(random, [0, 0.01, 0.1]),
+    faultEveryMs: randomItem(random, [300, 800, 2000]),
+    operatorEveryMs: randomItem(random, [500, 1000, 3000]),
+    downMs: randomItem(random, [100, 1000, 4000]),
+    leaderFaultRate: randomItem(random, [0, 0, 0.4]),
+    snapshotEntries: randomItem(random, [20, 50, 200, 1000]),
+    snapshotIntervalMs: randomItem(random, [0, 200, 2000]),
+    trailingEntries: randomItem(random, [1, 10, 100]),
+    kvClients: randomItem(random, [3, 6, 10]),
+    lockClients: randomItem(random, [1, 2, 4]),
+    watchers: randomItem(random, [1, 3, 5]),
+    thinkMs: randomItem(random, [30, 100, 300]),
     hasPowerCuts: chance(0.5),
     hasPartitions: chance(0.7),
     hasPauses: chance(0.5),

@@ -1,5 +1,4 @@
-import { type Random, randomInteger } from '@lictor/base';
-import { pick } from './clients/world.ts';
+import { type Random, randomInteger, randomItem } from '@lictor/base';
 import { type Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
 import type { Machine } from './cluster/machine.ts';
 import type { Operator } from './cluster/operator.ts';
@@ -34,7 +33,7 @@ export class Faults {
   inject(): void {
     if (this.isOver) return;
     const { cluster, random, faultPlan } = this.#deps;
-    const process = pick(random, cluster.running);
+    const process = randomItem(random, cluster.running);
     const leader = random.float() < 0.4 ? (cluster.leader ?? process) : process;
     if (leader === undefined) return;
     const kinds: readonly (readonly [boolean, number, () => void])[] = [
@@ -105,7 +104,6 @@ export class Faults {
         links.cut(from.slot, to.slot);
       }
     }
-    return undefined;
   }
 
   /** Cuts the links from a machine, to it, or both for a while. */
@@ -135,12 +133,7 @@ export class Faults {
     const dice = random.float();
     scheduler.note('disk', machine.name, dice);
     if (dice < 0.4) machine.stall(scheduler.nowMs + random.float() * 3 * ELECTION_TIMEOUT_MS);
-    else
-      machine.fail(
-        pick(random, DISK_FAULTS) ?? 'ENOSPC',
-        scheduler.nowMs + random.float() * 6 * ELECTION_TIMEOUT_MS,
-        dice < 0.75 ? 1 : 0.2,
-      );
+    else machine.fail(randomItem(random, DISK_FAULTS), scheduler.nowMs + random.float() * 6 * ELECTION_TIMEOUT_MS, dice < 0.75 ? 1 : 0.2);
   }
 
   /**
@@ -171,7 +164,7 @@ export class Faults {
     const { cluster, scheduler, random } = this.#deps;
     const { leader } = cluster;
     if (leader === undefined) return;
-    const to = random.float() < 0.5 ? undefined : pick(random, cluster.machines)?.nodeId;
+    const to = random.float() < 0.5 ? undefined : randomItem(random, cluster.machines)?.nodeId;
     scheduler.note('transfer', leader.machine.name, to);
     scheduler.at(0, leader, () => {
       leader.server.consensus.transferLeadership(to).then(

@@ -1,14 +1,14 @@
 import './time/crypto.ts';
 import { type Random, seededRandom, toError } from '@lictor/base';
-import { CaClient } from './clients/ca-client.ts';
+import { runCaClient } from './clients/ca-client.ts';
 import { Caller, type PendingCall } from './clients/caller.ts';
 import { ClientAgent } from './clients/client-agent.ts';
 import { KEYS, KvClient } from './clients/kv-client.ts';
 import { LockClient, registerClientNode } from './clients/lock-client.ts';
-import { TokenClient } from './clients/token-client.ts';
+import { runTokenClient } from './clients/token-client.ts';
 import { Watcher } from './clients/watcher.ts';
-import { CALL_MS, type ClientWorld, type Counts } from './clients/world.ts';
-import { Cluster, ELECTION_TIMEOUT_MS } from './cluster/cluster.ts';
+import { CALL_MS, type ClientWorld, type Counts, ZERO_COUNTS } from './clients/world.ts';
+import { Cluster } from './cluster/cluster.ts';
 import { Operator } from './cluster/operator.ts';
 import type { ServerProcess } from './cluster/process.ts';
 import { ConvergencePhase } from './convergence-phase.ts';
@@ -16,16 +16,14 @@ import { drawFaultPlan, type FaultPlan } from './fault-plan.ts';
 import { Faults } from './faults.ts';
 import { Links } from './network/links.ts';
 import { rpcAddressOf, type VirtualNetwork } from './network/virtual-network.ts';
-import { Observers } from './observers/observers.ts';
-import { Restores } from './restores.ts';
+import { Observers, Violation } from './observers/observers.ts';
+import { createRestorer } from './restores.ts';
 import { virtualTurns } from './time/event-loop.ts';
 import { Scheduler } from './time/scheduler.ts';
 import { Trace } from './time/trace.ts';
-import { Violation } from './violation.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
-  readonly faultPlan?: Partial<FaultPlan>;
   /** Receives a line for each event. */
   readonly print?: (line: string) => void;
 }
@@ -70,42 +68,42 @@ export class Simulation {
   readonly #random: Random;
   readonly #faultPlan: FaultPlan;
   readonly #scheduler: Scheduler;
-  readonly #links: Links;
   readonly #observers: Observers;
   readonly #cluster: Cluster;
   readonly #operator: Operator;
   readonly #faults: Faults;
-  readonly #restores: Restores;
   readonly #caller: Caller;
   readonly #world: ClientWorld;
   readonly #network: VirtualNetwork;
   readonly #agents: ClientAgent[] = [];
 
-  constructor({ seed, faultPlan, print }: SimulationOptions) {
+  constructor({ seed, print }: SimulationOptions) {
     this.#seed = seed;
     this.#random = seededRandom(seed);
-    this.#faultPlan = { ...drawFaultPlan(this.#random), ...faultPlan };
+    this.#faultPlan = drawFaultPlan(this.#random);
     this.#scheduler = new Scheduler(new Trace(print));
-    this.#links = new Links(this.#random);
     const scheduler = this.#scheduler;
     const random = this.#random;
     const report = (what: string): void => this.#report(what);
     this.#observers = new Observers(scheduler, report, (host) => this.#elected(host.nodeId));
     const seeds = Array.from({ length: this.#faultPlan.servers }, (_, position) => rpcAddressOf(position + 1));
-    const network: VirtualNetwork = { scheduler, random, links: this.#links, observer: this.#observers.raft, seeds, hosts: new Map() };
-    this.#network = network;
-    this.#cluster = new Cluster(
-      this.#faultPlan,
-      network,
+    const network: VirtualNetwork = {
+      scheduler,
       random,
-      {
-        network,
-        random,
-        logger: this.#observers.logger((name) => this.#cluster.running.find(({ machine }) => machine.name === name)),
-        watchLog: (process, log) => this.#observers.logs.watch(process.nodeId, process.machine.name, () => process.isDead, log),
-      },
-      { created: (process) => this.#observers.created(process), pausing: (process) => this.#readBeforePause(process), report },
-    );
+      links: new Links(random),
+      observer: this.#observers.raft,
+      seeds,
+      hosts: new Map(),
+    };
+    this.#network = network;
+    this.#cluster = new Cluster(this.#faultPlan, {
+      network,
+      logger: this.#observers.logger((name) => this.#cluster.running.find(({ machine }) => machine.name === name)),
+      watchLog: (process, log) => this.#observers.logs.watch(process.nodeId, process.machine.name, () => process.isDead, log),
+      created: (process) => this.#observers.created(process),
+      pausing: (process) => this.#readBeforePause(process),
+      report,
+    });
     this.#operator = new Operator(this.#cluster, scheduler, random);
     const noteLate = ({ process, method, sinceMs, dueMs }: PendingCall, tookMs: number): void => {
       // A call that a failing log has interrupted starts again at another server.
@@ -114,15 +112,12 @@ export class Simulation {
       if (tookMs > allowedMs) report(`late: ${method} at ${process.machine.name} took ${tookMs} ms; the limit is ${allowedMs} ms`);
     };
     this.#caller = new Caller(scheduler, noteLate, () => this.#observers.reference.caughtUp());
-    this.#restores = new Restores(scheduler, random, this.#observers.answers);
     this.#faults = new Faults({
       cluster: this.#cluster,
       operator: this.#operator,
-      links: this.#links,
-      scheduler,
-      random,
+      ...network,
       faultPlan: this.#faultPlan,
-      restore: (leader) => this.#restores.restore(leader),
+      restore: createRestorer(scheduler, random, this.#observers.answers),
     });
     this.#world = this.#createWorld();
   }
@@ -162,7 +157,7 @@ export class Simulation {
   async #runFaults(): Promise<void> {
     const { servers, newcomers, links, faultEveryMs, operatorEveryMs, faultsMs, hasMembershipChanges } = this.#faultPlan;
     const some = (averageMs: number) => (): number => averageMs * (0.2 + this.#random.float() * 1.6);
-    this.#links.conditions = links;
+    this.#network.links.conditions = links;
     for (let count = 0; count < servers; count++)
       this.#scheduler.at(this.#random.float() * 500, undefined, () => this.#cluster.start(machine(count)));
     const machines = Array.from({ length: servers + newcomers }, () => this.#cluster.addMachine());
@@ -177,7 +172,7 @@ export class Simulation {
     });
     await this.#scheduler.run(faultsMs);
     this.#scheduler.note('the faults are over');
-    this.#links.conditions = { delayMs: 2, slowDelayMs: 5, lossRate: 0, isOrdered: true, breakRate: 0 };
+    this.#network.links.conditions = { delayMs: 2, slowDelayMs: 5, lossRate: 0, isOrdered: true, breakRate: 0 };
     this.#world.isOver = true;
     this.#faults.end();
   }
@@ -189,9 +184,10 @@ export class Simulation {
     for (let count = 0; count < lockClients; count++) void new LockClient(this.#world).run();
     for (let count = 0; count < watchers; count++) void new Watcher(this.#world).run();
     if (!this.#faultPlan.hasMesh) return;
-    const ca = new CaClient(this.#world);
     this.#agents.push(...[1, 2].map((number) => new ClientAgent(number, this.#world, this.#network)));
-    for (const client of [new TokenClient(this.#world), ca, ...this.#agents]) void client.run();
+    void runTokenClient(this.#world);
+    void runCaClient(this.#world);
+    for (const agent of this.#agents) void agent.run();
   }
 
   /** Sends reads to a leader just before it is paused. It answers them when it continues, either before or after it reads its clock. */
@@ -213,17 +209,7 @@ export class Simulation {
       caller: this.#caller,
       reference: this.#observers.reference,
       answers: this.#observers.answers,
-      counts: {
-        operations: 0,
-        acknowledgedWrites: 0,
-        reads: 0,
-        blockingReads: 0,
-        locks: 0,
-        sessions: 0,
-        revokedTokens: 0,
-        leaves: 0,
-        registrations: 0,
-      },
+      counts: { ...ZERO_COUNTS },
       servers: () => this.#cluster.up,
       report: (what) => this.#report(what),
       pausedSince: (process: ServerProcess, sinceMs) => this.#cluster.pausedSince(process, sinceMs),
@@ -260,5 +246,3 @@ export class Simulation {
     };
   }
 }
-
-export { ELECTION_TIMEOUT_MS };

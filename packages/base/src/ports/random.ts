@@ -11,6 +11,13 @@ export function randomInteger(random: Random, bound: number): number {
   return Math.floor(random.float() * bound);
 }
 
+/** One of the items, each with the same probability. It draws one number, also for an empty list. */
+export function randomItem<const T>(random: Random, items: readonly [T, ...T[]]): T;
+export function randomItem<T>(random: Random, items: readonly T[]): T | undefined;
+export function randomItem<T>(random: Random, items: readonly T[]): T | undefined {
+  return items[randomInteger(random, items.length)];
+}
+
 /** Shuffles in place (Fisher-Yates). */
 export function shuffle<T>(items: T[], random: Random): void {
   for (let last = items.length - 1; last > 0; last--) {
@@ -39,4 +46,20 @@ export function randomUuid(random: Random): string {
 /** Writes the first 32 hexadecimal digits as a UUID. */
 export function formatUuid(hex: string): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`;
+}
+
+/** A reproducible random generator (mulberry32): equal seeds give equal sequences. It must not be used for keys. */
+export function seededRandom(seed: number): Random {
+  let state = seed >>> 0;
+  const next = (): number => {
+    state = (state + 0x6d2b79f5) >>> 0;
+    let mixed = state;
+    mixed = Math.imul(mixed ^ (mixed >>> 15), mixed | 1);
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
+    return (mixed ^ (mixed >>> 14)) >>> 0;
+  };
+  return {
+    float: () => next() / 2 ** 32,
+    bytes: (length) => Uint8Array.from({ length }, () => next() & 0xff),
+  };
 }

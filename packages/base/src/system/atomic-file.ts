@@ -8,13 +8,7 @@ export function writeFileAtomic(file: string, text: string, mode = 0o600): void 
   const folder = dirname(file);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const temporary = `${file}.tmp`;
-  const descriptor = openSync(temporary, 'w', mode);
-  try {
-    writeFileSync(descriptor, text);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
+  writeFileSync(temporary, text, { mode, flush: true });
   renameSync(temporary, file);
   syncFolder(folder);
 }

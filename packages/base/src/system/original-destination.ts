@@ -1,13 +1,11 @@
 import { isIPv4, type Socket, SocketAddress } from 'node:net';
-import { lazyValue } from '../lazy-value.ts';
+import type { HostPort } from '../host-port.ts';
+import { lazyValue } from '../memoised.ts';
+import { loadLibc } from './libc.ts';
 import { descriptorOf } from './node-internals/handles.ts';
-import { type Libc, loadLibc } from './libc.ts';
 
 /** The address that a client has dialled. */
-export interface OriginalDestination {
-  readonly host: string;
-  readonly port: number;
-}
+export type OriginalDestination = HostPort;
 
 /** Returns undefined for a connection that the firewall does not track, and for one that has closed. */
 export type ReadOriginalDestination = (socket: Socket) => OriginalDestination | undefined;
@@ -34,18 +32,13 @@ export function loadOriginalDestination(): ReadOriginalDestination {
   return (socket) => {
     // A socket for both families carries IPv4 under a mapped address, and the firewall tracks that connection as IPv4.
     const isVersion4 = isIPv4(socket.localAddress?.replace(/^::ffff:/, '') ?? '');
-    if (!tryRead(calls, socket, isVersion4 ? SOL_IP : SOL_IPV6, address)) return undefined;
+    try {
+      calls.getsockopt(descriptorOf(socket), isVersion4 ? SOL_IP : SOL_IPV6, SO_ORIGINAL_DST, address);
+    } catch {
+      return undefined;
+    }
     return { host: isVersion4 ? address.subarray(IPV4_AT, IPV4_AT + 4).join('.') : ipv6Of(address), port: address.readUInt16BE(PORT_AT) };
   };
-}
-
-function tryRead(calls: Libc, socket: Socket, level: number, address: Buffer): boolean {
-  try {
-    calls.getsockopt(descriptorOf(socket), level, SO_ORIGINAL_DST, address);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function ipv6Of(address: Buffer): string {

@@ -1,6 +1,7 @@
 import { endianness } from 'node:os';
-import { lazyValue } from '../lazy-value.ts';
-import { type Libc, loadLibc } from './libc.ts';
+import { lazyValue } from '../memoised.ts';
+import { errorCodeOf } from '../unknown.ts';
+import { loadLibc } from './libc.ts';
 
 /** The socket constants of Linux, which are the same on all processors that Node is built for. */
 const AF_UNIX = 1;
@@ -13,7 +14,6 @@ const libc = lazyValue(() => loadLibc('Unix datagram sockets'));
 
 /** The sending end of a Unix datagram socket, for which Node has no API. None of its calls waits. */
 export class UnixDatagramSocket {
-  readonly #libc: Libc;
   #descriptor: number | undefined;
 
   /**
@@ -22,10 +22,9 @@ export class UnixDatagramSocket {
    */
   constructor(name: string) {
     const address = socketAddress(name);
-    this.#libc = libc();
-    this.#descriptor = this.#libc.socket(AF_UNIX, SOCK_DGRAM_CLOEXEC);
+    this.#descriptor = libc().socket(AF_UNIX, SOCK_DGRAM_CLOEXEC);
     try {
-      this.#libc.connect(this.#descriptor, address);
+      libc().connect(this.#descriptor, address);
     } catch (error) {
       this.close();
       throw error;
@@ -36,17 +35,17 @@ export class UnixDatagramSocket {
   trySend(message: Uint8Array): boolean {
     if (this.#descriptor === undefined) throw new Error('the socket is closed');
     try {
-      this.#libc.send(this.#descriptor, message, DONTWAIT_NOSIGNAL);
+      libc().send(this.#descriptor, message, DONTWAIT_NOSIGNAL);
       return true;
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return false;
+      if (errorCodeOf(error) === 'EAGAIN') return false;
       throw error;
     }
   }
 
   close(): void {
     // The number of a closed descriptor soon belongs to another file, so it is never used again.
-    if (this.#descriptor !== undefined) this.#libc.close(this.#descriptor);
+    if (this.#descriptor !== undefined) libc().close(this.#descriptor);
     this.#descriptor = undefined;
   }
 }

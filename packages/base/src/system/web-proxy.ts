@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { splitHostPort } from '../host-port.ts';
-import { lazyValue } from '../lazy-value.ts';
+import { lazyValue } from '../memoised.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,4 +1,4 @@
-import type { LogFields, LogLevel } from '../ports/index.ts';
+import type { LogFields, LogLevel } from '../ports/logger.ts';
 
 // These functions write log lines as HashiCorp's hclog does, so that tools for Consul's logs read ours. They return no line end.
 

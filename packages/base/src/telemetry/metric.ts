@@ -1,4 +1,4 @@
-import type { MetricLabels } from '../ports/index.ts';
+import type { MetricLabels } from '../ports/metrics.ts';
 
 /** The upper bounds of Envoy's default buckets. */
 export const BUCKET_BOUNDS_MS: readonly number[] = [

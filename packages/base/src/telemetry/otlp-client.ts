@@ -1,7 +1,9 @@
 import { finished } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
-import type { Clock, Logger } from '../ports/index.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
 import { requestOutside } from '../system/index.ts';
+import { messageOf } from '../unknown.ts';
 
 export interface Collector {
   readonly url: URL;
@@ -38,8 +40,7 @@ export class OtlpClient {
       if (this.#isFailing) this.#logger.info('export works again', fields);
       this.#isFailing = false;
     } catch (error) {
-      if (!this.#isFailing)
-        this.#logger.warn('export failed', { ...fields, error: error instanceof Error ? error.message : String(error) });
+      if (!this.#isFailing) this.#logger.warn('export failed', { ...fields, error: messageOf(error) });
       this.#isFailing = true;
     }
     return !this.#isFailing;

@@ -1,4 +1,4 @@
-import type { MetricLabels } from '../ports/index.ts';
+import type { MetricLabels } from '../ports/metrics.ts';
 import { BUCKET_BOUNDS_MS, type Sample } from './metric.ts';
 
 // These functions write Prometheus' text format, version 0.0.4. Each returns whole lines.

@@ -2,7 +2,6 @@ import type { Clock, Timer } from '../ports/clock.ts';
 
 interface Pending {
   readonly atMs: number;
-  readonly sequence: number;
   readonly callback: () => void;
 }
 
@@ -10,7 +9,7 @@ interface Pending {
 export class FakeClock implements Clock {
   #monotonicMs = 0;
   #wallOffsetMs: number;
-  #sequence = 0;
+  /** The timers in the order in which they were set, which decides between those of the same moment. */
   readonly #pending = new Set<Pending>();
 
   constructor(startMs = Date.UTC(2026, 0, 1)) {
@@ -26,7 +25,7 @@ export class FakeClock implements Clock {
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
-    const pending: Pending = { atMs: this.#monotonicMs + Math.max(0, delayMs), sequence: this.#sequence++, callback };
+    const pending: Pending = { atMs: this.#monotonicMs + Math.max(0, delayMs), callback };
     this.#pending.add(pending);
     return { cancel: () => void this.#pending.delete(pending) };
   }
@@ -58,9 +57,7 @@ export class FakeClock implements Clock {
     let first: Pending | undefined;
     for (const pending of this.#pending) {
       if (pending.atMs > untilMs) continue;
-      if (first === undefined || pending.atMs < first.atMs || (pending.atMs === first.atMs && pending.sequence < first.sequence)) {
-        first = pending;
-      }
+      if (first === undefined || pending.atMs < first.atMs) first = pending;
     }
     return first;
   }

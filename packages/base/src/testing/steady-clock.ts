@@ -24,7 +24,7 @@ export class SteadyClock implements Clock {
   #timeMs: number;
   /** When this clock last looked at real time. */
   #seenMs: number;
-  #look: Timer | undefined;
+  #poll: Timer | undefined;
 
   constructor(maxPauseMs = DEFAULT_MAX_PAUSE_MS, base: Clock = systemClock) {
     this.#base = base;
@@ -42,32 +42,32 @@ export class SteadyClock implements Clock {
     const passedMs = nowMs - this.#seenMs;
     this.#seenMs = nowMs;
     // Without pending timers a long gap between two looks is idle time, and counts.
-    this.#timeMs += this.#look === undefined ? passedMs : Math.min(passedMs, this.#maxPauseMs);
+    this.#timeMs += this.#poll === undefined ? passedMs : Math.min(passedMs, this.#maxPauseMs);
     return this.#timeMs;
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
     const dueMs = this.monotonic() + Math.max(0, delayMs);
-    const pending: Pending = { dueMs, callback, real: this.#base.setTimer(delayMs, () => this.#reach(pending)) };
+    const pending: Pending = { dueMs, callback, real: this.#base.setTimer(delayMs, () => this.#fireIfDue(pending)) };
     this.#pending.add(pending);
-    this.#keepLooking();
+    this.#keepPolling();
     return { cancel: () => this.#remove(pending) };
   }
 
   /** Looks at real time while timers are pending: a longer gap between two looks is a pause of the process. */
-  #keepLooking(): void {
-    this.#look ??= this.#base.setTimer(this.#maxPauseMs / 2, () => {
+  #keepPolling(): void {
+    this.#poll ??= this.#base.setTimer(this.#maxPauseMs / 2, () => {
       this.monotonic();
-      this.#look = undefined;
-      this.#keepLooking();
+      this.#poll = undefined;
+      this.#keepPolling();
     });
   }
 
   /** Fires a timer whose real time has come, or waits on when this clock stood still meanwhile. */
-  #reach(pending: Pending): void {
+  #fireIfDue(pending: Pending): void {
     const restMs = pending.dueMs - this.monotonic();
     if (restMs > 0) {
-      pending.real = this.#base.setTimer(restMs, () => this.#reach(pending));
+      pending.real = this.#base.setTimer(restMs, () => this.#fireIfDue(pending));
       return;
     }
     this.#remove(pending);
@@ -78,7 +78,7 @@ export class SteadyClock implements Clock {
     pending.real.cancel();
     this.#pending.delete(pending);
     if (this.#pending.size > 0) return;
-    this.#look?.cancel();
-    this.#look = undefined;
+    this.#poll?.cancel();
+    this.#poll = undefined;
   }
 }

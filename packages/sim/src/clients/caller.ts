@@ -1,7 +1,14 @@
-import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  LictorError,
+  type ReadReply,
+  type RpcMethod,
+  type RpcReply,
+  type RpcRequest,
+  type ServerRpc,
+} from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Scheduler } from '../time/scheduler.ts';
-import { KeptReads } from './kept-reads.ts';
 
 /** The outcome of a call. `refused`: it certainly had no effect. `unknown`: the server died, or reported that the outcome is unknown. */
 export type CallOutcome<Reply> =
@@ -25,9 +32,8 @@ export class Caller {
   readonly #scheduler: Scheduler;
   readonly #onLate: (pending: PendingCall, tookMs: number) => void;
   readonly #caughtUp: () => Promise<void> | undefined;
-  readonly #kept = new KeptReads();
+  readonly #cache = new ReadCache();
   readonly pending = new Set<PendingCall>();
-  calls = 0;
 
   /**
    * @param onLate is called for answers that arrive too late
@@ -51,7 +57,6 @@ export class Caller {
     { before = () => undefined, after = () => undefined, withinMs }: CallHooks<RpcReply<M>>,
   ): Promise<CallOutcome<RpcReply<M>>> {
     const scheduler = this.#scheduler;
-    this.calls++;
     return new Promise((resolve) => {
       const pending: PendingCall = { process, method, sinceMs: scheduler.nowMs, dueMs: scheduler.nowMs + withinMs };
       const settle = (answer: CallOutcome<RpcReply<M>>): void => {
@@ -68,7 +73,7 @@ export class Caller {
       if (process.isDead) return gone();
       scheduler.at(0, process, () => {
         before();
-        this.#kept.call(process.server.port, method, request, options).then(
+        this.#cache.call(process.server.port, method, request, options).then(
           (reply) => {
             const answer = { kind: 'ok', reply } as const;
             const catchingUp = this.#caughtUp();
@@ -78,7 +83,6 @@ export class Caller {
           (thrown: unknown) => settle(refusal(thrown)),
         );
       });
-      return undefined;
     });
   }
 }
@@ -93,4 +97,26 @@ export interface CallHooks<Reply> {
 function refusal(thrown: unknown): CallOutcome<never> {
   const code = thrown instanceof LictorError ? thrown.code : `not a LictorError: ${String(thrown)}`;
   return OPEN_CODES.has(code) ? { kind: 'unknown' } : { kind: 'refused', code };
+}
+
+/**
+ * Answers reads from earlier replies for as long as their validity holds, as the HTTP API and DNS of a server do. It caches every reply that
+ * it may, so that a mistake in a validity shows as soon as possible.
+ */
+class ReadCache {
+  readonly #replies = new WeakMap<ServerRpc, Map<string, ReadReply<unknown>>>();
+
+  async call<M extends RpcMethod>(server: ServerRpc, method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
+    const replies = this.#replies.get(server) ?? new Map<string, ReadReply<unknown>>();
+    this.#replies.set(server, replies);
+    const key = JSON.stringify([method, request, options.token?.reveal(), options.query?.consistency, options.query?.maxStaleMs]);
+    const isCacheable = (options.query?.minIndex ?? 0) === 0 && options.query?.appliedIndex === undefined;
+    const cached = isCacheable ? replies.get(key) : undefined;
+    if (cached?.validity && (cached.validity.holds() || (cached.validity.needsConfirmation && (await cached.validity.confirm?.())))) {
+      return { value: cached.value, meta: { ...cached.meta, lastContactMs: cached.validity.lastContactMs() } } as RpcReply<M>;
+    }
+    const reply = await server.call(method, request, { ...options, wantsValidity: isCacheable });
+    if ('validity' in reply) replies.set(key, reply);
+    return reply;
+  }
 }

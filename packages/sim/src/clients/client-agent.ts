@@ -1,4 +1,4 @@
-import { randomUuid, seededRandom, silentLogger, silentMetrics } from '@lictor/base';
+import { randomItem, randomUuid, seededRandom, silentLogger, silentMetrics } from '@lictor/base';
 import { type Agent, createAgent, ServerList, ServerRouter } from '@lictor/client-agent/internal';
 import { loadConfig, NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
 import { decode, LictorError, NO_TOKEN, serviceDefinition } from '@lictor/protocol/internal';
@@ -9,7 +9,7 @@ import { createHost, type VirtualNetwork } from '../network/virtual-network.ts';
 import { createMachineClock, ServerClock } from '../time/server-clock.ts';
 import { signersOf } from './ca-client.ts';
 import { KEYS } from './kv-client.ts';
-import { type ClientWorld, pick, think } from './world.ts';
+import { type ClientWorld, kvWrite, think } from './world.ts';
 
 const FIRST_SLOT = 100;
 const SERVICE = 'web';
@@ -58,7 +58,7 @@ export class ClientAgent {
     while (!this.#world.isOver) {
       await scheduler.wait(200, undefined);
       await think(this.#world);
-      const ID = pick(random, INSTANCES) ?? INSTANCES[0];
+      const ID = randomItem(random, INSTANCES);
       counts.registrations++;
       if (services.get(ID) !== undefined) await services.deregister(ID);
       else await services.register(decode(serviceDefinition, { ID, Name: SERVICE, Port: 80 }), { token: NO_TOKEN, source: 'api' });
@@ -84,7 +84,7 @@ export class ClientAgent {
   async #write(): Promise<void> {
     const { nextValue, refusedValues } = this.#world;
     const value = nextValue();
-    const entry = { Key: KEYS[0], Value: Buffer.from(value), Flags: 0, Session: '', ModifyIndex: 0 };
+    const entry = kvWrite(KEYS[0], value);
     await this.#router.call('KVS.Apply', { operation: 'set', entry }).catch((thrown: unknown) => {
       if (LictorError.from(thrown).code === 'no-leader') refusedValues.add(value);
     });

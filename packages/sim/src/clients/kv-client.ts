@@ -1,7 +1,8 @@
+import { randomItem } from '@lictor/base';
 import type { CallOptions, Consistency, KvEntry, KvOperation, KvWrite, ReadReply, WriteReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { CallOutcome } from './caller.ts';
-import { CALL_MS, type ClientWorld, pick, think } from './world.ts';
+import { CALL_MS, type ClientWorld, kvWrite, think } from './world.ts';
 
 export const KEYS = ['k/0', 'k/1', 'k/2', 'k/3', 'k/4', 'k/5'] as const;
 
@@ -28,7 +29,7 @@ export class KvClient {
       if (server === undefined) continue;
       this.#world.counts.operations++;
       const dice = random.float();
-      const key = pick(random, KEYS) ?? KEYS[0];
+      const key = randomItem(random, KEYS);
       if (dice < 0.25) await this.#write(server, 'set', key);
       else if (dice < 0.35) await this.#write(server, 'cas', key);
       else if (dice < 0.4) await this.#write(server, 'delete', key);
@@ -41,7 +42,7 @@ export class KvClient {
 
   #chooseServer(): ServerProcess | undefined {
     const { random, servers } = this.#world;
-    if (this.#server?.isUp !== true || random.float() < 0.2) this.#server = pick(random, servers());
+    if (this.#server?.isUp !== true || random.float() < 0.2) this.#server = randomItem(random, servers());
     return this.#server;
   }
 
@@ -51,7 +52,7 @@ export class KvClient {
     const { caller } = this.#world;
     const value = operation === 'set' || operation === 'cas' ? this.#world.nextValue() : '';
     const expected = this.#seen.get(key) ?? 0;
-    const entry: KvWrite = { Key: key, Value: Buffer.from(value), Flags: 0, Session: '', ModifyIndex: expected };
+    const entry = kvWrite(key, value, { ModifyIndex: expected });
     const after = (answer: CallOutcome<WriteReply<boolean>>): void => {
       if (answer.kind === 'refused') this.#noteRefused(value);
       if (answer.kind === 'ok') this.#written(answer.reply, operation, entry, value);
@@ -81,22 +82,11 @@ export class KvClient {
 
   async #txn(server: ServerProcess): Promise<void> {
     const { caller, random, answers, reference, report, counts } = this.#world;
-    const keys = [...new Set([pick(random, KEYS) ?? KEYS[0], pick(random, KEYS) ?? KEYS[1]])];
+    const keys = [...new Set([randomItem(random, KEYS), randomItem(random, KEYS)])];
     const values = keys.map(() => this.#world.nextValue());
-    const operations = keys.map((Key, position) => ({
-      KV: { Verb: 'set' as const, Key, Value: Buffer.from(values[position] ?? ''), Flags: 0, Session: '', ModifyIndex: 0 },
-    }));
+    const operations = keys.map((Key, position) => ({ KV: { Verb: 'set' as const, ...kvWrite(Key, values[position] ?? '') } }));
     // Half of the transactions fail in their last operation and must have no effect.
-    const guard = {
-      KV: {
-        Verb: 'check-not-exists' as const,
-        Key: pick(random, KEYS) ?? KEYS[0],
-        Value: Buffer.alloc(0),
-        Flags: 0,
-        Session: '',
-        ModifyIndex: 0,
-      },
-    };
+    const guard = { KV: { Verb: 'check-not-exists' as const, ...kvWrite(randomItem(random, KEYS), '') } };
     const request = { operations: random.float() < 0.5 ? operations : [guard, ...operations] };
     const after = (answer: CallOutcome<WriteReply<{ readonly Errors: readonly unknown[] }>>): void => {
       if (answer.kind === 'refused') for (const value of values) this.#noteRefused(value);
@@ -121,14 +111,14 @@ export class KvClient {
 
   /** Reads a key with random consistency. */
   async read(server: ServerProcess, key: string): Promise<void> {
-    const consistency = pick<Consistency>(this.#world.random, ['default', 'default', 'consistent', STALE]) ?? 'default';
+    const consistency = randomItem(this.#world.random, ['default', 'default', 'consistent', STALE]);
     const query = { consistency, ...(consistency === STALE && this.#world.random.float() < 0.3 ? { maxStaleMs: 1000 } : {}) };
     await this.#get(server, key, { query }, 0);
   }
 
   /** Reads the client's own write from any server, which must return it. */
   async #readOwn(server: ServerProcess, { key, index }: { readonly key: string; readonly index: number }): Promise<void> {
-    const consistency = pick<Consistency>(this.#world.random, [STALE, STALE, 'default']) ?? STALE;
+    const consistency = randomItem(this.#world.random, [STALE, STALE, 'default']);
     await this.#get(server, key, { query: { consistency, appliedIndex: index, maxWaitMs: 3000 } }, index);
   }
 

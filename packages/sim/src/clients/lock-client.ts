@@ -1,7 +1,8 @@
+import { randomItem } from '@lictor/base';
 import type { KvEntry, KvWrite, WriteReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { CallOutcome } from './caller.ts';
-import { CALL_MS, type ClientWorld, pick, think } from './world.ts';
+import { CALL_MS, type ClientWorld, kvWrite, think } from './world.ts';
 
 export const LOCKS = ['lock/0', 'lock/1'] as const;
 /** The catalog node that owns the sessions. */
@@ -13,7 +14,6 @@ interface OwnSession {
   readonly ttlMs: number;
   /** When the last successful renewal was requested. */
   renewedMs: number;
-  isDestroyed: boolean;
 }
 
 /** The part of its TTL by which a session may end early, because clocks drift. */
@@ -31,7 +31,7 @@ export class LockClient {
   async run(): Promise<void> {
     while (!this.#world.isOver) {
       await think(this.#world);
-      const server = pick(this.#world.random, this.#world.servers());
+      const server = randomItem(this.#world.random, this.#world.servers());
       if (server === undefined) continue;
       this.#world.counts.operations++;
       this.#checkSession();
@@ -42,13 +42,13 @@ export class LockClient {
 
   async #create(server: ServerProcess): Promise<void> {
     const { caller, random, counts, answers, scheduler } = this.#world;
-    const ttlMs = pick(random, [0, 1000, 2000, 4000]) ?? 0;
+    const ttlMs = randomItem(random, [0, 1000, 2000, 4000]);
     const request = {
       ID: '',
       Name: '',
       Node: CLIENT_NODE,
-      LockDelay: pick(random, [0, 200, 1000]) ?? 0,
-      Behavior: pick(random, ['release', 'delete']) ?? 'release',
+      LockDelay: randomItem(random, [0, 200, 1000]),
+      Behavior: randomItem(random, ['release', 'delete']),
       TTL: ttlMs === 0 ? '' : `${ttlMs}ms`,
       NodeChecks: [],
     };
@@ -60,7 +60,7 @@ export class LockClient {
       answers.acknowledge(index, 'session create');
       if (this.#world.reference.history.sessions.get(id)?.createdIndex !== index)
         this.#world.report(`session: ${id} was not created at ${index}`);
-      this.#session = { id, ttlMs, renewedMs: askedMs, isDestroyed: false };
+      this.#session = { id, ttlMs, renewedMs: askedMs };
     };
     await caller.call(server, 'Session.Create', request, {}, { after, withinMs: CALL_MS });
   }
@@ -78,13 +78,7 @@ export class LockClient {
   async #lock(server: ServerProcess, session: OwnSession, operation: 'lock' | 'unlock'): Promise<void> {
     const { caller, random, counts } = this.#world;
     const value = this.#world.nextValue();
-    const entry: KvWrite = {
-      Key: pick(random, LOCKS) ?? LOCKS[0],
-      Value: Buffer.from(value),
-      Flags: 0,
-      Session: session.id,
-      ModifyIndex: 0,
-    };
+    const entry = kvWrite(randomItem(random, LOCKS), value, { Session: session.id });
     const after = (answer: CallOutcome<WriteReply<boolean>>): void => {
       if (answer.kind === 'refused' && answer.code !== 'rejected') this.#world.refusedValues.add(value);
       if (answer.kind !== 'ok') return;
@@ -115,7 +109,6 @@ export class LockClient {
 
   async #destroy(server: ServerProcess, session: OwnSession): Promise<void> {
     const { caller, answers, reference, report } = this.#world;
-    session.isDestroyed = true;
     this.#session = undefined;
     const after = (answer: CallOutcome<WriteReply<void>>): void => {
       if (answer.kind !== 'ok') return;
@@ -135,7 +128,7 @@ export class LockClient {
     const life = history.sessions.get(session.id);
     if (life?.endedIndex === undefined || life.endedMs === undefined) return;
     this.#session = undefined;
-    if (session.isDestroyed || history.restores.some((index) => index > life.createdIndex)) return;
+    if (history.restores.some((index) => index > life.createdIndex)) return;
     const hadMs = life.endedMs - session.renewedMs;
     if (session.ttlMs === 0) this.#world.report(`session: ${session.id} ended although it has no TTL`);
     else if (hadMs < session.ttlMs * (1 - DRIFT))
@@ -160,7 +153,7 @@ export async function registerClientNode(world: ClientWorld): Promise<void> {
   };
   while (!world.isOver) {
     await think(world);
-    const server = pick(world.random, world.servers());
+    const server = randomItem(world.random, world.servers());
     if (server === undefined) continue;
     const answer = await world.caller.call(server, 'Catalog.Register', request, {}, { withinMs: CALL_MS });
     if (answer.kind === 'ok') return;

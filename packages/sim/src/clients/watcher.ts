@@ -1,14 +1,15 @@
+import { randomItem } from '@lictor/base';
 import type { Consistency, KvEntry, ReadReply } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { ReadExpectation } from '../observers/answer-checker.ts';
 import type { CallOutcome } from './caller.ts';
 import { KEYS } from './kv-client.ts';
 import { LOCKS } from './lock-client.ts';
-import { CALL_MS, type ClientWorld, pick, think } from './world.ts';
+import { CALL_MS, type ClientWorld, think } from './world.ts';
 
 /** A prefix query, which covers all keys below it. */
 const PREFIX = 'k/';
-const WATCHED = [...KEYS, ...LOCKS, PREFIX, PREFIX];
+const WATCHED = [...KEYS, ...LOCKS, PREFIX, PREFIX] as const;
 /** The time that a blocking query may take beyond its wait: a jitter of a sixteenth, and clock drift. */
 const OVERTIME = 1.25;
 /** The time for which a server that is catching up may look for its leader and wait for its answer, before it answers a stale read itself. */
@@ -31,14 +32,14 @@ export class Watcher {
 
   constructor(world: ClientWorld) {
     this.#world = world;
-    this.#key = pick(world.random, WATCHED) ?? KEYS[0];
-    this.#consistency = pick<Consistency>(world.random, ['stale', 'stale', 'default', 'consistent']) ?? 'stale';
+    this.#key = randomItem(world.random, WATCHED);
+    this.#consistency = randomItem(world.random, ['stale', 'stale', 'default', 'consistent']);
   }
 
   async run(): Promise<void> {
     while (!this.#world.isOver) {
       await think(this.#world);
-      const server = pick(this.#world.random, this.#world.servers());
+      const server = randomItem(this.#world.random, this.#world.servers());
       if (server !== undefined) await this.#follow(server);
     }
   }
@@ -50,7 +51,7 @@ export class Watcher {
     let shownMs = 0;
     while (server.isUp && !this.#world.isOver && random.float() > 0.05) {
       this.#world.counts.operations++;
-      const waitMs = pick(random, [300, 1000, 3000]) ?? 1000;
+      const waitMs = randomItem(random, [300, 1000, 3000]);
       const state = { minIndex, shownMs, waitMs, isBehind: server.server.consensus.isCatchingUp === true };
       const askedMs = this.#world.scheduler.nowMs;
       const answer = await this.#block(server, state);

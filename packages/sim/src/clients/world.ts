@@ -1,21 +1,23 @@
 import type { Random } from '@lictor/base';
+import type { KvWrite } from '@lictor/protocol/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { AnswerChecker } from '../observers/answer-checker.ts';
 import type { Reference } from '../observers/reference.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import type { Caller } from './caller.ts';
 
-export interface Counts {
-  operations: number;
-  acknowledgedWrites: number;
-  reads: number;
-  blockingReads: number;
-  locks: number;
-  sessions: number;
-  revokedTokens: number;
-  leaves: number;
-  registrations: number;
-}
+export const ZERO_COUNTS = {
+  operations: 0,
+  acknowledgedWrites: 0,
+  reads: 0,
+  blockingReads: 0,
+  locks: 0,
+  sessions: 0,
+  revokedTokens: 0,
+  leaves: 0,
+  registrations: 0,
+};
+export type Counts = typeof ZERO_COUNTS;
 
 /** The environment that all clients share. */
 export interface ClientWorld {
@@ -41,13 +43,13 @@ export interface ClientWorld {
   readonly nextValue: () => string;
 }
 
-export function pick<T>(random: Random, items: readonly T[]): T | undefined {
-  return items[Math.floor(random.float() * items.length)];
-}
-
 export function think(world: ClientWorld): Promise<void> {
   return world.scheduler.wait(world.thinkMs * (0.1 + world.random.float() * 1.8), undefined);
 }
 
 /** The maximum duration of a call, which may have to wait for an election and for a dead connection. */
 export const CALL_MS = 25_000;
+
+export function kvWrite(Key: string, value: string, more?: Partial<KvWrite>): KvWrite {
+  return { Key, Value: Buffer.from(value), Flags: 0, Session: '', ModifyIndex: 0, ...more };
+}

@@ -2,7 +2,7 @@ import { messageOf, type Random } from '@lictor/base';
 import { Secret } from '@lictor/protocol/internal';
 import { createServerConfig, DEFAULT_ACL_CONFIG, type ServerConfig } from '@lictor/server/internal';
 import type { FaultPlan } from '../fault-plan.ts';
-import { rpcAddressOf, type VirtualNetwork } from '../network/virtual-network.ts';
+import { rpcAddressOf } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import { Machine } from './machine.ts';
 import { type ProcessDeps, ServerProcess } from './process.ts';
@@ -12,7 +12,7 @@ export const RAFT_TIMING = { heartbeatMs: 100, electionTimeoutMs: ELECTION_TIMEO
 export const HOLD_MS = 7000;
 export const MANAGEMENT_TOKEN = new Secret('management');
 
-export interface ClusterEvents {
+export interface ClusterDeps extends Omit<ProcessDeps, 'failed'> {
   /** Called before the process starts. */
   created(process: ServerProcess): void;
   /** Called before the process is paused. */
@@ -26,8 +26,7 @@ export class Cluster {
   readonly #faultPlan: FaultPlan;
   readonly #scheduler: Scheduler;
   readonly #random: Random;
-  readonly #deps: ProcessDeps;
-  readonly #events: ClusterEvents;
+  readonly #deps: ClusterDeps & ProcessDeps;
   readonly #processes = new Map<Machine, ServerProcess>();
   /** Machines with unreadable data, which need new disks. */
   readonly destroyed = new Set<Machine>();
@@ -37,16 +36,15 @@ export class Cluster {
   crashes = 0;
   starts = 0;
 
-  constructor(faultPlan: FaultPlan, network: VirtualNetwork, random: Random, deps: Omit<ProcessDeps, 'failed'>, events: ClusterEvents) {
+  constructor(faultPlan: FaultPlan, deps: ClusterDeps) {
     this.#faultPlan = faultPlan;
-    this.#scheduler = network.scheduler;
-    this.#random = random;
+    this.#scheduler = deps.network.scheduler;
+    this.#random = deps.network.random;
     this.#deps = { ...deps, failed: (process, error) => this.#ended(process, error) };
-    this.#events = events;
   }
 
   addMachine(): Machine {
-    const machine = new Machine(this.machines.length + 1, this.#random, this.#faultPlan.drift, this.#faultPlan);
+    const machine = new Machine(this.machines.length + 1, this.#random, this.#faultPlan);
     this.machines.push(machine);
     return machine;
   }
@@ -74,10 +72,10 @@ export class Cluster {
   start(machine: Machine): void {
     if (this.processOf(machine) !== undefined || this.destroyed.has(machine)) return;
     this.starts++;
-    machine.begin();
+    machine.hasFaults = false;
     const process = new ServerProcess(machine, this.#configOf(machine), this.#deps);
     this.#processes.set(machine, process);
-    this.#events.created(process);
+    this.#deps.created(process);
     this.#scheduler.note('start', machine.name, machine.nodeId.slice(0, 8));
     this.#scheduler.at(0, process, () => {
       process.server.start().then(
@@ -110,14 +108,14 @@ export class Cluster {
           process.end();
           this.restartLater(process.machine);
         },
-        (thrown: unknown) => this.#events.report(`${process.machine.name} could not be stopped: ${String(thrown)}`),
+        (thrown: unknown) => this.#deps.report(`${process.machine.name} could not be stopped: ${String(thrown)}`),
       );
     });
   }
 
   pause(process: ServerProcess, forMs: number): void {
     if (process.isDead || process.isPaused) return;
-    this.#events.pausing(process);
+    this.#deps.pausing(process);
     process.isPaused = true;
     this.#scheduler.note('pause', process.machine.name, forMs);
     const pause = { fromMs: this.#scheduler.nowMs, toMs: Infinity };
@@ -139,7 +137,7 @@ export class Cluster {
     const { machine } = process;
     // A server on a failing disk starts before it has read its log.
     if (process.isDead || process.server.consensus.logFault !== undefined) return;
-    if (this.damaged.get(machine) === 'log') this.#events.report(`${machine.name} has started although its log has lost a bit`);
+    if (this.damaged.get(machine) === 'log') this.#deps.report(`${machine.name} has started although its log has lost a bit`);
     this.damaged.delete(machine);
     this.#scheduler.note('started', machine.name);
   }
@@ -155,7 +153,7 @@ export class Cluster {
     else if (this.damaged.has(machine)) {
       this.damaged.delete(machine);
       this.destroyed.add(machine);
-    } else this.#events.report(`${machine.name} has ended: ${why}`);
+    } else this.#deps.report(`${machine.name} has ended: ${why}`);
   }
 
   #configOf(machine: Machine): ServerConfig {

@@ -2,13 +2,9 @@ import { type Random, randomUuid } from '@lictor/base';
 import type { DiskDeps, DiskFault } from '../disk/disk-deps.ts';
 import { VirtualFiles } from '../disk/virtual-files.ts';
 import { VirtualLogDisk } from '../disk/virtual-log-disk.ts';
+import type { FaultPlan } from '../fault-plan.ts';
 import type { Owner, Scheduler } from '../time/scheduler.ts';
 import { createMachineClock, type MachineClock } from '../time/server-clock.ts';
-
-export interface DiskTiming {
-  /** The maximum duration of one disk operation. */
-  readonly diskMs: number;
-}
 
 /** The part of a server that survives its process: a clock, disks, and the node id on them. */
 export class Machine {
@@ -24,11 +20,11 @@ export class Machine {
   #stalledUntilMs = 0;
   #fault: { readonly code: DiskFault; readonly untilMs: number; readonly rate: number } | undefined;
 
-  constructor(slot: number, random: Random, maxDrift: number, { diskMs }: DiskTiming) {
+  constructor(slot: number, random: Random, { drift, diskMs }: FaultPlan) {
     this.slot = slot;
     this.name = `server-${slot}`;
     this.#random = random;
-    this.clock = createMachineClock(random, maxDrift);
+    this.clock = createMachineClock(random, drift);
     this.nodeId = randomUuid(random);
     this.diskMs = diskMs;
   }
@@ -59,11 +55,6 @@ export class Machine {
   /** Makes this share of the write operations fail for a while, in this process and in later ones. */
   fail(code: DiskFault, untilMs: number, rate: number): void {
     this.#fault = { code, untilMs, rate };
-  }
-
-  /** Starts a new process, which is not affected by earlier faults. */
-  begin(): void {
-    this.hasFaults = false;
   }
 
   repair(): void {

@@ -1,4 +1,4 @@
-import { messageOf, type Random } from '@lictor/base';
+import { messageOf, type Random, randomItem } from '@lictor/base';
 import { rpcAddressOf } from '../network/virtual-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import type { Cluster } from './cluster.ts';
@@ -36,14 +36,14 @@ export class Operator {
     const { leader } = this.#cluster;
     if (leader === undefined || this.#isBusy) return;
     const [lost] = this.#cluster.destroyed;
-    if (lost !== undefined) this.#retire(leader, lost);
+    if (lost !== undefined) this.#retire(lost);
     else if (this.#retired !== undefined) this.#removeRetired(leader, this.#retired);
     else if (this.#replaced !== undefined) this.#addReplaced(leader, this.#replaced);
     else if (mayChange) this.#changeSomething(leader);
   }
 
   /** Gives the machine new disks and a new node id, because the old id may have voted. */
-  #retire(leader: ServerProcess, machine: Machine): void {
+  #retire(machine: Machine): void {
     this.#retired = machine.nodeId;
     machine.replaceDisks();
     this.#cluster.destroyed.delete(machine);
@@ -81,8 +81,7 @@ export class Operator {
     const { consensus } = leader.server;
     const { Servers } = consensus.configuration();
     const voters = Servers.filter(({ Voter }) => Voter);
-    const candidates = this.#cluster.up.map(({ machine }) => machine);
-    const machine = candidates[Math.floor(this.#random.float() * candidates.length)];
+    const machine = randomItem(this.#random, this.#cluster.up)?.machine;
     if (machine === undefined) return;
     const member = Servers.find(({ ID }) => ID === machine.nodeId);
     const address = rpcAddressOf(machine.slot);

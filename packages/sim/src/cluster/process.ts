@@ -1,4 +1,4 @@
-import { type Logger, type Random, seededRandom, silentMetrics } from '@lictor/base';
+import { type Logger, seededRandom, silentMetrics } from '@lictor/base';
 import { DiskLogStore, FileSnapshotStore, type LogStore } from '@lictor/raft/internal';
 import { createServer, type Server, type ServerConfig } from '@lictor/server/internal';
 import { serverNetwork } from '../network/server-network.ts';
@@ -9,7 +9,6 @@ import type { Machine } from './machine.ts';
 
 export interface ProcessDeps {
   readonly network: VirtualNetwork;
-  readonly random: Random;
   readonly logger: Logger;
   /** Observes what is written to the log. */
   watchLog(process: ServerProcess, log: LogStore): LogStore;
@@ -41,8 +40,8 @@ export class ServerProcess implements Owner {
   isStopping = false;
 
   constructor(machine: Machine, config: ServerConfig, deps: ProcessDeps) {
-    const { network, random } = deps;
-    const { scheduler } = network;
+    const { network } = deps;
+    const { scheduler, random } = network;
     this.ordinal = ++scheduler.owners;
     this.machine = machine;
     this.nodeId = machine.nodeId;
@@ -103,10 +102,8 @@ export class ServerProcess implements Owner {
   /** Kills the process, together with a power cut. */
   kill(): void {
     if (this.isDead) return;
-    this.isDead = true;
-    this.endedMs = this.#network.scheduler.nowMs;
+    this.end();
     this.held = [];
-    detach(this.#network, this.host);
     this.machine.crash();
   }
 

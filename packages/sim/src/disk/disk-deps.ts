@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/base';
+import { type Random, randomInteger } from '@lictor/base';
 
 export const DISK_FAULTS = ['ENOSPC', 'ENOSPC', 'EIO', 'EIO', 'EDQUOT', 'EROFS', 'EMFILE'] as const;
 export type DiskFault = (typeof DISK_FAULTS)[number];
@@ -20,4 +20,10 @@ export function diskError(fault: DiskFault): Error {
 export function mayFail(deps: DiskDeps): void {
   const fault = deps.takeFault();
   if (fault !== undefined) throw diskError(fault);
+}
+
+/** Flips one random bit in the bytes from `from` on. */
+export function flipBit(bytes: Uint8Array, random: Random, from = 0): void {
+  const position = from + randomInteger(random, bytes.length - from);
+  bytes[position] = (bytes[position] ?? 0) ^ (1 << randomInteger(random, 8));
 }

@@ -1,6 +1,6 @@
-import { type Random, randomInteger } from '@lictor/base';
+import { type Random, randomInteger, randomItem } from '@lictor/base';
 import type { SnapshotFile, SnapshotFiles } from '@lictor/raft/internal';
-import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
+import { type DiskDeps, diskError, flipBit, mayFail } from './disk-deps.ts';
 
 interface Inode {
   bytes: Buffer;
@@ -42,12 +42,8 @@ export class VirtualFiles {
   }
 
   crash(random: Random): void {
-    const survivors = new Map(this.#durableNames);
     // The system may have written the folder without a sync.
-    if (random.float() < 0.5) {
-      survivors.clear();
-      for (const [name, inode] of this.#names) survivors.set(name, inode);
-    }
+    const survivors = new Map(random.float() < 0.5 ? this.#names : this.#durableNames);
     this.#names.clear();
     for (const [name, inode] of survivors) {
       const bytes = tornBytes(inode, random);
@@ -61,19 +57,14 @@ export class VirtualFiles {
     this.#durableNames.clear();
   }
 
-  get isEmpty(): boolean {
-    return this.#names.size === 0;
-  }
-
   /** Flips one bit in a random durable snapshot. Returns its name, or undefined if there is none. */
   flip(random: Random): string | undefined {
     const names = [...this.#durableNames.keys()].filter((name) => name.startsWith('snapshot-')).sort();
-    const name = names[randomInteger(random, names.length)];
+    const name = randomItem(random, names);
     const inode = name === undefined ? undefined : this.#durableNames.get(name);
     if (name === undefined || inode === undefined || inode.synced.length === 0) return undefined;
     const bytes = Buffer.from(inode.synced);
-    const position = randomInteger(random, bytes.length);
-    bytes[position] = (bytes[position] ?? 0) ^ (1 << randomInteger(random, 8));
+    flipBit(bytes, random);
     inode.bytes = bytes;
     inode.synced = bytes;
     return name;
@@ -131,10 +122,7 @@ function tornBytes({ bytes, synced }: Inode, random: Random): Buffer {
   if (bytes === synced) return bytes;
   if (bytes.length < synced.length) return random.float() < 0.5 ? bytes : synced;
   const torn = Buffer.from(bytes.subarray(0, synced.length + randomInteger(random, bytes.length - synced.length + 1)));
-  if (torn.length > synced.length && random.float() < 0.3) {
-    const position = synced.length + randomInteger(random, torn.length - synced.length);
-    torn[position] = (torn[position] ?? 0) ^ (1 << randomInteger(random, 8));
-  }
+  if (torn.length > synced.length && random.float() < 0.3) flipBit(torn, random, synced.length);
   return torn;
 }
 

@@ -1,11 +1,6 @@
-import { type Random, randomInteger } from '@lictor/base';
+import { type Random, randomInteger, randomItem } from '@lictor/base';
 import type { LogDisk, RecordBatch, StoredRecord } from '@lictor/raft/internal';
-import { type DiskDeps, diskError, mayFail } from './disk-deps.ts';
-
-interface Write {
-  readonly batch: RecordBatch;
-  isDone: boolean;
-}
+import { type DiskDeps, diskError, flipBit, mayFail } from './disk-deps.ts';
 
 /**
  * The log disk of a machine, with the guarantees of LevelDB: batches are atomic. It outlives the processes that use it, and a crash undoes
@@ -15,7 +10,7 @@ export class VirtualLogDisk {
   readonly #records = new Map<number, Uint8Array>();
   /** Removals that are not durable yet. */
   readonly #removed = new Map<number, Uint8Array>();
-  #writing: Write | undefined;
+  #writing: RecordBatch | undefined;
 
   /** Opens the disk for one process. */
   open(deps: DiskDeps): LogDisk {
@@ -30,9 +25,8 @@ export class VirtualLogDisk {
 
   /** A batch is stored completely or not at all, because its checksum detects torn writes and flipped bits. */
   crash(random: Random): void {
-    const write = this.#writing;
+    if (this.#writing !== undefined && random.float() < 0.5) this.#put(this.#writing);
     this.#writing = undefined;
-    if (write !== undefined && !write.isDone && random.float() < 0.5) this.#put(write.batch);
     // Removals are written in ascending order, so the last ones are lost.
     const lostFrom = randomInteger(random, 2 * this.#removed.size + 1);
     [...this.#removed].slice(lostFrom).forEach(([index, bytes]) => this.#records.set(index, bytes));
@@ -45,19 +39,14 @@ export class VirtualLogDisk {
     this.#writing = undefined;
   }
 
-  get isEmpty(): boolean {
-    return this.#records.size === 0;
-  }
-
   /** Flips one bit in a random acknowledged record. Returns its index, or undefined if there is none. */
   flip(random: Random): number | undefined {
     const indexes = [...this.#records.keys()].sort((left, right) => left - right);
-    const index = indexes[randomInteger(random, indexes.length)];
+    const index = randomItem(random, indexes);
     const record = index === undefined ? undefined : this.#records.get(index);
     if (index === undefined || record === undefined) return undefined;
     const copy = Uint8Array.from(record);
-    const position = randomInteger(random, copy.length);
-    copy[position] = (copy[position] ?? 0) ^ (1 << randomInteger(random, 8));
+    flipBit(copy, random);
     this.#records.set(index, copy);
     return index;
   }
@@ -69,10 +58,9 @@ export class VirtualLogDisk {
   }
 
   async #write(batch: RecordBatch, deps: DiskDeps): Promise<void> {
-    const write: Write = { batch, isDone: false };
-    this.#writing = write;
+    this.#writing = batch;
     await deps.wait();
-    write.isDone = true;
+    if (this.#writing === batch) this.#writing = undefined;
     const fault = deps.takeFault();
     // After an I/O error it is unknown whether the data was written.
     if (fault === undefined || (fault === 'EIO' && deps.random.float() < 0.5)) this.#put(batch);

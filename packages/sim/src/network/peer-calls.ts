@@ -85,14 +85,12 @@ function exchange(
         callee.owner,
         () => void serve(caller.isAgent === true ? callee.serveAgents : callee.serve, body, remote.signal).then(answer),
       );
-      return undefined;
     });
     const answer = (outcome: Outcome): void => {
       if (isOver) return;
       scheduler.at(links.delayMs(), undefined, () => {
         if (links.isCut(callee.slot, caller.slot)) return lose(KEEPALIVE_MS * random.float());
         scheduler.at(0, caller.owner, () => finish(() => resolve(outcome)));
-        return undefined;
       });
     };
   });

@@ -44,7 +44,6 @@ export function serverNetwork(
     },
     listen: () => {
       network.hosts.set(config.rpcAddress, host);
-      host.isListening = true;
       return Promise.resolve();
     },
     reloadTls: () => undefined,

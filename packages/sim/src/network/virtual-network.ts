@@ -10,7 +10,6 @@ export interface Host {
   readonly slot: number;
   readonly nodeId: string;
   readonly owner: Owner;
-  isListening: boolean;
   serve: ServedCall | undefined;
   /** Answers client agents, whose calls a server also forwards. */
   serveAgents?: ServedCall;
@@ -46,7 +45,7 @@ export interface VirtualNetwork {
 }
 
 export function createHost(slot: number, nodeId: string, owner: Owner): Host {
-  return { slot, nodeId, owner, isListening: false, serve: undefined, answerHeartbeat: undefined, raft: undefined, onGone: new Set() };
+  return { slot, nodeId, owner, serve: undefined, answerHeartbeat: undefined, raft: undefined, onGone: new Set() };
 }
 
 export function rpcAddressOf(slot: number): string {
@@ -56,7 +55,7 @@ export function rpcAddressOf(slot: number): string {
 /** Returns the host that now listens at this address, if any. */
 export function hostAt(network: VirtualNetwork, address: string): Host | undefined {
   const host = network.hosts.get(address);
-  return host?.isListening === true && !host.owner.isDead ? host : undefined;
+  return host?.owner.isDead === false ? host : undefined;
 }
 
 /** Returns the machine number of an address `10.0.0.<slot>:<port>`. */
@@ -66,7 +65,6 @@ export function slotOf(address: string): number {
 
 /** Removes the host of an ended process. */
 export function detach(network: VirtualNetwork, host: Host): void {
-  host.isListening = false;
   host.raft = undefined;
   for (const [address, listening] of network.hosts) if (listening === host) network.hosts.delete(address);
   for (const gone of host.onGone) gone();

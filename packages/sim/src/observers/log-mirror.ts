@@ -1,16 +1,10 @@
 import { crc32 } from 'node:zlib';
 import type { Entry, HardState, LogStore, StoredLog } from '@lictor/raft/internal';
 
-/** An entry as the observer remembers it. */
-export interface MirroredEntry {
-  readonly entry: Entry;
-  readonly checksum: number;
-}
-
 /** The log of one server as it was written, and the part that was acknowledged. */
 export class LogMirror {
   readonly nodeId: string;
-  readonly entries = new Map<number, MirroredEntry>();
+  readonly entries = new Map<number, Entry>();
   lastIndex = 0;
   /** The highest index that its disk has acknowledged. */
   ackedIndex = 0;
@@ -28,11 +22,11 @@ export class LogObserver {
   readonly #mirrors = new Map<string, LogMirror>();
   /** Every entry that was ever written, by index and term, to check log matching. */
   readonly #known = new Map<string, { readonly checksum: number; readonly previousTerm: number | undefined }>();
-  readonly #leaders: ReadonlyMap<number, string>;
+  /** The leader of each term, which the observer of messages records. */
+  readonly leaders = new Map<number, string>();
   readonly #report: (what: string) => void;
 
-  constructor(leaders: ReadonlyMap<number, string>, report: (what: string) => void) {
-    this.#leaders = leaders;
+  constructor(report: (what: string) => void) {
     this.#report = report;
   }
 
@@ -43,7 +37,7 @@ export class LogObserver {
   }
 
   /** Returns the entry from any server that knows it to be committed. */
-  committedEntry(index: number): MirroredEntry | undefined {
+  committedEntry(index: number): Entry | undefined {
     for (const { ackedState, entries } of this.#mirrors.values()) {
       const entry = ackedState.commit >= index ? entries.get(index) : undefined;
       if (entry !== undefined) return entry;
@@ -83,15 +77,14 @@ export class LogObserver {
     if (hardState !== undefined) this.#checkState(name, before, hardState);
     const [first] = entries;
     if (first === undefined) return;
-    if (first.index <= mirror.lastIndex && this.#leaders.get(first.term) === mirror.nodeId && first.term === (hardState ?? before).term) {
+    if (first.index <= mirror.lastIndex && this.leaders.get(first.term) === mirror.nodeId && first.term === (hardState ?? before).term) {
       this.#report(`leader append-only: ${name} overwrites entry ${first.index} in term ${first.term}, which it leads`);
     }
     const last = entries.at(-1)?.index ?? 0;
     for (let index = last + 1; index <= mirror.lastIndex; index++) mirror.entries.delete(index);
     for (const entry of entries) {
-      const checksum = crc32(entry.data);
-      this.#match(mirror, name, entry, checksum);
-      mirror.entries.set(entry.index, { entry, checksum });
+      this.#match(mirror, name, entry, crc32(entry.data));
+      mirror.entries.set(entry.index, entry);
     }
     mirror.lastIndex = last;
     mirror.ackedIndex = Math.min(mirror.ackedIndex, first.index - 1);
@@ -107,7 +100,7 @@ export class LogObserver {
   }
 
   #match(mirror: LogMirror, name: string, { index, term }: Entry, checksum: number): void {
-    const previousTerm = mirror.entries.get(index - 1)?.entry.term;
+    const previousTerm = mirror.entries.get(index - 1)?.term;
     const key = `${index}-${term}`;
     const known = this.#known.get(key);
     if (known === undefined) {
@@ -126,11 +119,11 @@ export class LogObserver {
       this.#report(`monotone commit: ${name} restarts with ${hardState.commit} after ${ackedState.commit}`);
     const last = entries.at(-1)?.index ?? 0;
     // A write during the crash may have replaced the end by a shorter one.
-    const isReplaced = entries.some(({ index, term }) => mirror.entries.get(index)?.entry.term !== term);
+    const isReplaced = entries.some(({ index, term }) => mirror.entries.get(index)?.term !== term);
     if (last < mirror.ackedIndex && !isReplaced && last >= mirror.snapshotIndex) {
       this.#report(`durability: the log of ${name} ends at ${last} after a restart, but ${mirror.ackedIndex} was acknowledged`);
     }
-    for (const entry of entries) mirror.entries.set(entry.index, { entry, checksum: crc32(entry.data) });
+    for (const entry of entries) mirror.entries.set(entry.index, entry);
     mirror.lastIndex = last;
     mirror.ackedIndex = last;
     mirror.ackedState = hardState;

@@ -1,21 +1,14 @@
 import type { AppendRequest, Message } from '@lictor/raft/internal';
 import type { ServerHeartbeat } from '@lictor/server/internal';
 import type { Host, MessageObserver } from '../network/virtual-network.ts';
-import type { LogMirror } from './log-mirror.ts';
-
-export interface CommittedEntries {
-  /** Returns the highest log index that was committed in an earlier term. */
-  lastBefore(term: number): number;
-  /** Returns the term of the entry that was committed at `index` in `term` or before; undefined if there is none or it is unknown. */
-  termAt(index: number, term: number): number | undefined;
-}
+import type { LogObserver } from './log-mirror.ts';
+import type { Reference } from './reference.ts';
 
 /** Checks the promises that servers make to each other in messages. */
 export class RaftObserver implements MessageObserver {
-  readonly #leaders: Map<number, string>;
   readonly #votes = new Map<string, string>();
-  readonly #mirrorOf: (nodeId: string) => LogMirror;
-  readonly #committed: CommittedEntries;
+  readonly #logs: LogObserver;
+  readonly #reference: Reference;
   readonly #report: (what: string) => void;
   readonly #onLeader: (host: Host, term: number) => void;
   /** When each process last heard from a leader. */
@@ -23,20 +16,18 @@ export class RaftObserver implements MessageObserver {
   readonly #nowMs: () => number;
   #clusterId: string | undefined;
 
-  constructor(options: {
-    readonly leaders: Map<number, string>;
-    readonly mirrorOf: (nodeId: string) => LogMirror;
-    readonly committed: CommittedEntries;
-    readonly nowMs: () => number;
-    readonly report: (what: string) => void;
-    readonly onLeader: (host: Host, term: number) => void;
-  }) {
-    this.#leaders = options.leaders;
-    this.#mirrorOf = options.mirrorOf;
-    this.#committed = options.committed;
-    this.#nowMs = options.nowMs;
-    this.#report = options.report;
-    this.#onLeader = options.onLeader;
+  constructor(
+    logs: LogObserver,
+    reference: Reference,
+    nowMs: () => number,
+    report: (what: string) => void,
+    onLeader: (host: Host, term: number) => void,
+  ) {
+    this.#logs = logs;
+    this.#reference = reference;
+    this.#nowMs = nowMs;
+    this.#report = report;
+    this.#onLeader = onLeader;
   }
 
   /** Checks that the cluster is bootstrapped only once. */
@@ -78,17 +69,16 @@ export class RaftObserver implements MessageObserver {
   received(host: Host, { type, snapshot }: Message & { readonly snapshot?: { readonly index: number } }): void {
     if (type === 'append' || type === 'heartbeat' || type === 'snapshot') this.heardLeaderMs.set(host, this.#nowMs());
     if (type !== 'snapshot' || snapshot === undefined) return;
-    const mirror = this.#mirrorOf(host.nodeId);
+    const mirror = this.#logs.mirrorOf(host.nodeId);
     mirror.snapshotIndex = Math.max(mirror.snapshotIndex, snapshot.index);
   }
 
   #leads(host: Host, term: number): void {
-    const known = this.#leaders.get(term);
+    const known = this.#logs.leaders.get(term);
     if (known === host.nodeId) return;
     if (known !== undefined) return this.#report(`election safety: ${known} and ${host.nodeId} lead in term ${term}`);
-    this.#leaders.set(term, host.nodeId);
+    this.#logs.leaders.set(term, host.nodeId);
     this.#onLeader(host, term);
-    return undefined;
   }
 
   /**
@@ -100,14 +90,14 @@ export class RaftObserver implements MessageObserver {
     for (const entry of entries) this.#compare(host, entry.index, entry.term, term);
     const own = entries.find((entry) => entry.term === term);
     if (own === undefined || own.kind !== 'noop') return;
-    const committed = this.#committed.lastBefore(term);
+    const committed = this.#reference.lastBefore(term);
     if (committed >= own.index)
       this.#report(`leader completeness: ${host.nodeId} starts term ${term} at ${own.index}, but ${committed} was committed`);
   }
 
   #compare(host: Host, index: number, heldTerm: number, term: number): void {
     // A leader of an older term, elected by delayed votes, may lack entries that a newer leader has committed. It cannot commit anything.
-    const committed = this.#committed.termAt(index, term);
+    const committed = this.#reference.termAt(index, term);
     if (committed === undefined || committed === heldTerm) return;
     this.#report(
       `leader completeness: ${host.nodeId} in term ${term} has entry ${index} of term ${heldTerm}, but the one of term ${committed} was committed`,
@@ -120,14 +110,14 @@ export class RaftObserver implements MessageObserver {
     if (known !== undefined && known !== candidate)
       this.#report(`one vote per term: ${host.nodeId} in term ${term} for ${known} and ${candidate}`);
     this.#votes.set(key, candidate);
-    const { ackedState } = this.#mirrorOf(host.nodeId);
+    const { ackedState } = this.#logs.mirrorOf(host.nodeId);
     if (ackedState.term < term || (ackedState.term === term && ackedState.vote !== candidate)) {
       this.#report(`durability: ${host.nodeId} sends a vote in term ${term} that is not on its disk`);
     }
   }
 
   #acknowledged(host: Host, index: number): void {
-    const mirror = this.#mirrorOf(host.nodeId);
+    const mirror = this.#logs.mirrorOf(host.nodeId);
     if (index <= mirror.ackedIndex || index <= mirror.snapshotIndex) return;
     this.#report(`durability: ${host.nodeId} acknowledges entry ${index}, but its disk ends at ${mirror.ackedIndex}`);
   }

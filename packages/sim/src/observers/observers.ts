@@ -1,4 +1,4 @@
-import { type LogFields, type Logger, type LogLevel, messageOf } from '@lictor/base';
+import { type LogFields, type Logger, type LogLevel, messageOf, silentLogger } from '@lictor/base';
 import type { StateStore } from '@lictor/server/internal';
 import type { ServerProcess } from '../cluster/process.ts';
 import type { Host } from '../network/virtual-network.ts';
@@ -8,6 +8,11 @@ import { LogObserver } from './log-mirror.ts';
 import { RaftObserver } from './message-observer.ts';
 import { Reference } from './reference.ts';
 import { describeState, stateHash } from './state-hash.ts';
+
+/** A broken promise; the message names it. */
+export class Violation extends Error {
+  override readonly name = 'Violation';
+}
 
 /** All observers and the state they share. */
 export class Observers {
@@ -23,21 +28,13 @@ export class Observers {
     this.#scheduler = scheduler;
     this.#report = report;
     const nowMs = (): number => scheduler.nowMs;
-    const leaders = new Map<number, string>();
     this.reference = new Reference(nowMs, report, (index) => this.logs.committedEntry(index));
     this.answers = new AnswerChecker(this.reference, nowMs, report);
-    this.logs = new LogObserver(leaders, report);
-    this.raft = new RaftObserver({
-      leaders,
-      mirrorOf: (nodeId) => this.logs.mirrorOf(nodeId),
-      committed: this.reference,
-      nowMs,
-      report,
-      onLeader: (host, term) => {
-        this.elections++;
-        scheduler.note('leads', host.slot, term);
-        onLeader(host);
-      },
+    this.logs = new LogObserver(report);
+    this.raft = new RaftObserver(this.logs, this.reference, nowMs, report, (host, term) => {
+      this.elections++;
+      scheduler.note('leads', host.slot, term);
+      onLeader(host);
     });
   }
 
@@ -51,10 +48,12 @@ export class Observers {
     });
   }
 
-  logger(processNamed: (name: string) => ServerProcess | undefined): Logger {
-    return new ObservedLogger('', (machine, level, message, fields) => {
+  /** Returns the logger of all servers. The first name that it gets is that of a machine. */
+  logger(processNamed: (name: string) => ServerProcess | undefined, machine = ''): Logger {
+    const at = (level: LogLevel) => (message: string, fields?: LogFields) =>
       this.#logged(processNamed(machine), machine, level, message, fields);
-    });
+    const named = (name: string): Logger => this.logger(processNamed, machine || name);
+    return { ...silentLogger, info: at('info'), warn: at('warn'), error: at('error'), named, with: () => named(machine) };
   }
 
   checkFinal(name: string, store: StateStore): void {
@@ -82,40 +81,4 @@ function describe(fields: object = {}): string {
   return Object.entries(fields)
     .map(([key, value]) => `${key}=${messageOf(value)}`)
     .join(' ');
-}
-
-type OnLogLine = (machine: string, level: LogLevel, message: string, fields: LogFields | undefined) => void;
-
-/** Passes on what servers log, with the name of their machine, which is the first name that a logger gets. */
-class ObservedLogger implements Logger {
-  readonly #machine: string;
-  readonly #onLine: OnLogLine;
-
-  constructor(machine: string, take: OnLogLine) {
-    this.#machine = machine;
-    this.#onLine = take;
-  }
-
-  trace(): void {}
-  debug(): void {}
-
-  info(message: string, fields?: LogFields): void {
-    this.#onLine(this.#machine, 'info', message, fields);
-  }
-
-  warn(message: string, fields?: LogFields): void {
-    this.#onLine(this.#machine, 'warn', message, fields);
-  }
-
-  error(message: string, fields?: LogFields): void {
-    this.#onLine(this.#machine, 'error', message, fields);
-  }
-
-  named(name: string): ObservedLogger {
-    return this.#machine === '' ? new ObservedLogger(name, this.#onLine) : this;
-  }
-
-  with(): ObservedLogger {
-    return this;
-  }
 }

@@ -1,10 +1,8 @@
 import { type Clock, silentLogger, silentMetrics } from '@lictor/base';
-import type { Session } from '@lictor/protocol/internal';
 import type { Entry } from '@lictor/raft/internal';
 import { COMMAND_HANDLERS, decodeCommand, Fsm, RaftStateMachine, sessionsTable, StateStore } from '@lictor/server/internal';
 import { KvHistory } from './kv-history.ts';
-import type { LogMirror, MirroredEntry } from './log-mirror.ts';
-import type { CommittedEntries } from './message-observer.ts';
+import type { LogMirror } from './log-mirror.ts';
 import { describeState, stateHash } from './state-hash.ts';
 
 /** An applied entry. */
@@ -19,7 +17,7 @@ const RESTORE_TYPE = 'restore.commit';
  * Returns a clock on which commands take no time, so that a restore also completes within one event. Each reference needs its own: the time
  * slicer keeps its state by clock, and one simulation must not affect the next.
  */
-function standingClock(): Clock {
+function frozenClock(): Clock {
   return {
     now: () => 0,
     monotonic: () => 0,
@@ -33,7 +31,7 @@ function standingClock(): Clock {
  * The correct state after each index. Every entry that any server applies is applied here one by one, without batches, snapshots or
  * restarts. All servers must agree with it.
  */
-export class Reference implements CommittedEntries {
+export class Reference {
   readonly store = new StateStore();
   readonly history: KvHistory;
   readonly #machine: RaftStateMachine;
@@ -46,29 +44,25 @@ export class Reference implements CommittedEntries {
   readonly #values = new Map<string, number>();
   readonly #report: (what: string) => void;
   readonly #nowMs: () => number;
-  readonly #committedEntry: (index: number) => MirroredEntry | undefined;
+  readonly #committedEntry: (index: number) => Entry | undefined;
   #logIndex = 0;
   #queue: (() => void | Promise<unknown>)[] = [];
   #isBusy = false;
   commands = 0;
 
   /** `committedEntry` searches the logs of all servers. */
-  constructor(nowMs: () => number, report: (what: string) => void, committedEntry: (index: number) => MirroredEntry | undefined) {
+  constructor(nowMs: () => number, report: (what: string) => void, committedEntry: (index: number) => Entry | undefined) {
     this.#committedEntry = committedEntry;
     this.#nowMs = nowMs;
     this.#report = report;
     this.history = new KvHistory(report);
-    const fsm = new Fsm(this.store, COMMAND_HANDLERS, { clock: standingClock(), logger: silentLogger, metrics: silentMetrics });
-    this.#machine = new RaftStateMachine(fsm, standingClock());
+    const fsm = new Fsm(this.store, COMMAND_HANDLERS, { clock: frozenClock(), logger: silentLogger, metrics: silentMetrics });
+    this.#machine = new RaftStateMachine(fsm, frozenClock());
   }
 
   /** The index of the last command that any server has applied. */
   get stateIndex(): number {
     return this.store.appliedIndex;
-  }
-
-  get logIndex(): number {
-    return this.#logIndex;
   }
 
   /**
@@ -79,12 +73,14 @@ export class Reference implements CommittedEntries {
     return new Promise((resolve) => this.#queue.push(resolve));
   }
 
+  /** Returns the highest log index that was committed in an earlier term. */
   lastBefore(term: number): number {
     let last = 0;
     for (const [each, index] of this.#lastByTerm) if (each < term && index > last) last = index;
     return last;
   }
 
+  /** Returns the term of the entry that was committed at `index` in `term` or before; undefined if there is none or it is unknown. */
   termAt(index: number, term: number): number | undefined {
     return (this.#committedIn[index] ?? Infinity) <= term ? this.#terms[index] : undefined;
   }
@@ -99,11 +95,7 @@ export class Reference implements CommittedEntries {
   }
 
   liveSessionsWithTtl(): number {
-    let count = 0;
-    this.store.table(sessionsTable).rows.forEach('', (row) => {
-      if ((row as Session).TTL !== '') count++;
-    });
-    return count;
+    return [...this.store.plainReader().scan(sessionsTable)].filter(({ TTL }) => TTL !== '').length;
   }
 
   /**
@@ -138,7 +130,7 @@ export class Reference implements CommittedEntries {
     while (this.stateIndex < stateIndex) {
       const next = this.#entryAt(this.#logIndex + 1, mirror);
       if (next === undefined) return this.#report(`state machine safety: ${name} is at ${stateIndex} without entry ${this.#logIndex + 1}`);
-      const answer = this.#apply(next.entry, term);
+      const answer = this.#apply(next, term);
       if (answer === undefined) continue;
       return answer.then(() => this.#advance(name, mirror, stateIndex, term));
     }
@@ -149,7 +141,7 @@ export class Reference implements CommittedEntries {
    * Entries that are not commands do not change the state. A server may therefore have a snapshot that ends with one, before any server has
    * applied the next command.
    */
-  #entryAt(index: number, mirror: LogMirror): MirroredEntry | undefined {
+  #entryAt(index: number, mirror: LogMirror): Entry | undefined {
     return mirror.entries.get(index) ?? (index <= mirror.snapshotIndex ? this.#committedEntry(index) : undefined);
   }
 
@@ -190,12 +182,9 @@ export class Reference implements CommittedEntries {
     if (applied === undefined) return this.#report(`state machine safety: ${name} is at ${stateIndex}, which no entry has led to`);
     if (applied.hash !== hash) return this.#report(`state machine safety: ${name} has a different state at ${stateIndex}: ${describe()}`);
     const held = mirror.entries.get(applied.logIndex);
-    if (held !== undefined && held.entry.term !== applied.term && applied.logIndex > mirror.snapshotIndex) {
-      return this.#report(
-        `state machine safety: ${name} has applied entry ${applied.logIndex} of term ${held.entry.term}, not ${applied.term}`,
-      );
+    if (held !== undefined && held.term !== applied.term && applied.logIndex > mirror.snapshotIndex) {
+      this.#report(`state machine safety: ${name} has applied entry ${applied.logIndex} of term ${held.term}, not ${applied.term}`);
     }
-    return undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Timer } from '@lictor/base';
-import { EventHeap, type Timed } from './event-heap.ts';
+import { EventHeap, type Timed } from '@lictor/base/testing';
 import { realTurn } from './event-loop.ts';
 import { Trace } from './trace.ts';
 
@@ -88,7 +88,6 @@ export class Scheduler {
         if (--left > 0) return next();
         left = EVENTS_PER_TURN;
         void realTurn().then(step);
-        return undefined;
       };
       next();
     });

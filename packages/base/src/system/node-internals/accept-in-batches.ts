@@ -1,5 +1,5 @@
 import type { Server } from 'node:net';
-import { lazyValue } from '../../lazy-value.ts';
+import { lazyValue } from '../../memoised.ts';
 import { loadAccept } from '../libc.ts';
 import { listenerHandleOf } from './handles.ts';
 

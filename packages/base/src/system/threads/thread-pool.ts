@@ -3,15 +3,15 @@ import type { Clock, Timer } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Thread, Threads } from './threads.ts';
 
-/** The time between two looks at the load. */
+/** The time between two samples of the load. */
 export const THREAD_SAMPLE_MS = 250;
-/** An idle process looks less often. */
+/** An idle process samples less often. */
 const IDLE_SAMPLE_MS = 1_000;
 /** A thread is added when the serving threads are busy for this share of their time, and the machine has this share of a core to spare. */
 const BUSY_SHARE = 0.8;
 const SPARE_SHARE = 0.7;
 /** A thread is retired when the others could have done its work for a minute, and would have been busy for less than this share. */
-const CALM_SHARE = 0.3;
+const LOW_LOAD_SHARE = 0.3;
 export const THREAD_CALM_MS = 60_000;
 /** A program that crashes at its start is not started again more often than this. */
 export const THREAD_RESTART_MS = 10_000;
@@ -32,7 +32,7 @@ export interface ThreadPoolOptions<Work extends ThreadWork> {
   readonly mainServes: boolean;
   /** Connects to the program of a new thread. */
   open(port: MessagePort): Work;
-  /** Is asked at each look at the load: could threads have taken much of the work since the last one? */
+  /** Is asked at each sample of the load: could threads have taken much of the work since the last one? */
   hasWorkForThreads(elapsedMs: number): boolean;
   /** Is called after `workers` has changed. */
   onChange?(): void;
@@ -57,7 +57,7 @@ export class ThreadPool<Work extends ThreadWork> {
   #mainLoad = 0;
   /** The machine's idle time at the last sample, if the threads were busy then. */
   #idleMs: number | undefined;
-  #calmMs = 0;
+  #lowLoadMs = 0;
   #mayStartAtMs = 0;
 
   constructor(options: ThreadPoolOptions<Work>) {
@@ -109,11 +109,11 @@ export class ThreadPool<Work extends ThreadWork> {
     const idleMs = isBusy ? threads.idleMs() : undefined;
     const hasSpareCore = idleMs !== undefined && this.#idleMs !== undefined && idleMs - this.#idleMs >= SPARE_SHARE * elapsedMs;
     this.#idleMs = idleMs;
-    this.#calmMs = !isWanted || load < CALM_SHARE * this.#servingWith(this.#workers.length - 1) ? this.#calmMs + elapsedMs : 0;
-    this.#schedule(load < CALM_SHARE && this.#members.size === 0 ? IDLE_SAMPLE_MS : THREAD_SAMPLE_MS);
+    this.#lowLoadMs = !isWanted || load < LOW_LOAD_SHARE * this.#servingWith(this.#workers.length - 1) ? this.#lowLoadMs + elapsedMs : 0;
+    this.#schedule(load < LOW_LOAD_SHARE && this.#members.size === 0 ? IDLE_SAMPLE_MS : THREAD_SAMPLE_MS);
     if (nowMs < this.#mayStartAtMs) return;
     if (hasSpareCore) this.#growTo(serving + 1);
-    else if (this.#calmMs >= THREAD_CALM_MS) this.#retire();
+    else if (this.#lowLoadMs >= THREAD_CALM_MS) this.#retire();
     this.#growTo(threads.count.min);
   }
 
@@ -155,7 +155,7 @@ export class ThreadPool<Work extends ThreadWork> {
     this.#members.set(work, { thread, work, busyMs: 0, load: 0 });
     // The new thread's start is load too, and must not start the next one.
     this.#idleMs = undefined;
-    this.#calmMs = 0;
+    this.#lowLoadMs = 0;
     this.#setWorkers([...this.#workers, work]);
     this.#options.logger.debug('Started a worker thread', { workers: this.#workers.length });
     void thread.ended.then((error) => {

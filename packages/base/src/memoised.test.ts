@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { lazyValue } from './lazy-value.ts';
+import { lazyValue } from './memoised.ts';
 
 describe('lazyValue', () => {
   it('creates its value at the first call, and only then', () => {
