@@ -1,13 +1,22 @@
 // The other packages of Lictor import these. They are not public API and may change in any release.
-export * from './core/index.ts';
-export * from './driver/index.ts';
+export * from './core/effects.ts';
+export * from './core/entry.ts';
+export * from './core/errors.ts';
+export * from './core/membership.ts';
+export * from './core/message.ts';
+export * from './core/options.ts';
+export * from './core/progress.ts';
+export * from './core/raft.ts';
+export * from './driver/node.ts';
+export * from './driver/options.ts';
+export * from './driver/ports.ts';
+export type { Applied } from './driver/waiters.ts';
 export { levelDisk } from './storage/level-disk.ts';
 export type { TornWrite } from './storage/leveldb/repair.ts';
-export type { LogDisk, RecordBatch, StoredRecord } from './storage/log-disk.ts';
+export type { LogDisk, RecordBatch, SnapshotFile, SnapshotFiles, StoredRecord } from './storage/ports.ts';
 export { DiskLogStore } from './storage/log-store.ts';
 export { MemoryLogStore } from './storage/memory-log-store.ts';
 export { MemorySnapshotStore } from './storage/memory-snapshot-store.ts';
-export type { SnapshotFile, SnapshotFiles } from './storage/snapshot-files.ts';
 export { FileSnapshotStore } from './storage/snapshot-store.ts';
 export { systemFiles } from './storage/system-files.ts';
 export { decodeFrame, encodeFrame } from './transport/codec.ts';

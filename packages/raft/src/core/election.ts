@@ -5,7 +5,7 @@ import { Progress } from './progress.ts';
 import { membersOf } from './membership.ts';
 import { countVotes } from './quorum.ts';
 import { failReads, renewLease } from './reads.ts';
-import { appendNoop } from './replication.ts';
+import { appendOwn } from './replication.ts';
 import type { RaftState } from './state.ts';
 
 export function becomeFollower(state: RaftState, term: number, leader: NodeId | undefined): void {
@@ -138,6 +138,6 @@ function becomeLeader(state: RaftState): void {
     nextHeartbeatMs: nowMs,
   };
   renewLease(state);
-  appendNoop(state);
+  appendOwn(state, [{ kind: 'noop', data: new Uint8Array() }]);
   broadcastHeartbeat(state);
 }

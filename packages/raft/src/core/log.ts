@@ -16,7 +16,7 @@ interface MembershipAt {
  * 4. `membership` is the latest in the log, committed or not (Raft 6).
  */
 export class RaftLog {
-  #base: { readonly index: number; readonly term: number };
+  #base: Pick<SnapshotMeta, 'index' | 'term'>;
   #entries: Entry[];
   #snapshot: SnapshotMeta;
   #memberships: MembershipAt[];

@@ -31,26 +31,22 @@ export function changeMembership(current: Membership, changes: readonly Membersh
   if (voters.size === 0) throw new RaftError('invalid-membership', 'no voter would remain');
   const sameVoters = voters.size === current.voters.length && current.voters.every((id) => voters.has(id));
   const addresses = addressesOf(current, changes);
-  if (sameVoters) {
-    const next = { ...EMPTY_MEMBERSHIP, voters: current.voters, learners: sorted(learners) };
-    return { ...next, addresses: only(addresses, membersOf(next)) };
-  }
+  if (sameVoters) return withoutUnusedAddresses({ ...EMPTY_MEMBERSHIP, voters: current.voters, learners: sorted(learners), addresses });
   // A voter of the outgoing majority must not be a learner at the same time.
   const demoted = [...learners].filter((id) => current.voters.includes(id));
-  const next = {
+  return withoutUnusedAddresses({
     voters: sorted(voters),
     outgoing: current.voters,
     learners: sorted([...learners].filter((id) => !demoted.includes(id))),
     demoted: sorted(demoted),
     addresses,
-  };
-  return { ...next, addresses: only(addresses, membersOf(next)) };
+  });
 }
 
 /** Returns the membership of the second phase, without the outgoing voters. */
 export function leaveJoint(joint: Membership): Membership {
-  const next = { ...EMPTY_MEMBERSHIP, voters: joint.voters, learners: sorted([...joint.learners, ...joint.demoted]) };
-  return { ...next, addresses: only(joint.addresses, membersOf(next)) };
+  const learners = sorted([...joint.learners, ...joint.demoted]);
+  return withoutUnusedAddresses({ ...EMPTY_MEMBERSHIP, voters: joint.voters, learners, addresses: joint.addresses });
 }
 
 function addressesOf(current: Membership, changes: readonly MembershipChange[]): Record<NodeId, string> {
@@ -60,8 +56,14 @@ function addressesOf(current: Membership, changes: readonly MembershipChange[]):
   return Object.fromEntries(addresses);
 }
 
-function only(addresses: Readonly<Record<NodeId, string>>, ids: readonly NodeId[]): Record<NodeId, string> {
-  return Object.fromEntries(ids.flatMap((id) => (Object.hasOwn(addresses, id) ? [[id, addresses[id] ?? '']] : [])));
+function withoutUnusedAddresses(membership: Membership): Membership {
+  return { ...membership, addresses: Object.fromEntries(memberAddresses(membership)) };
+}
+
+/** Returns the members that have an address, with that address. */
+export function memberAddresses(membership: Membership): (readonly [NodeId, string])[] {
+  const { addresses } = membership;
+  return membersOf(membership).flatMap((id) => (Object.hasOwn(addresses, id) ? [[id, addresses[id] ?? ''] as const] : []));
 }
 
 export function isJoint(membership: Membership): boolean {

@@ -43,9 +43,6 @@ export interface RaftDeps {
   readonly shortcutFrom?: (index: number) => SnapshotMeta | undefined;
 }
 
-/** @deprecated Renamed to `RaftDeps`. */
-export type RaftPorts = RaftDeps;
-
 export const DEFAULT_LIMITS = {
   maxAppendBytes: 512 * 1024,
   maxInflight: 256,

@@ -1,10 +1,10 @@
 import type { Effects, PersistToken, Role } from './effects.ts';
 import {
   becomeFollower,
+  countOwnVote,
   handleVoteReply,
   handleVoteRequest,
   isLeaderAlive,
-  countOwnVote,
   resetElectionDeadline,
   startElection,
   startPreVote,
@@ -15,19 +15,20 @@ import { broadcastHeartbeat } from './heartbeat.ts';
 import { RaftLog } from './log.ts';
 import { changeMembership, encodeMembership, isVoter, type MembershipChange } from './membership.ts';
 import type { Message } from './message.ts';
-import type { RaftOptions, RaftDeps, Recovered } from './options.ts';
+import type { RaftDeps, RaftOptions, Recovered } from './options.ts';
 import type { Progress } from './progress.ts';
 import { quorumValue } from './quorum.ts';
 import { hasLease, startRead } from './reads.ts';
 import {
   appendOwn,
+  countOwnEntries,
   handleAppend,
   handleAppendReply,
   handleHeartbeat,
   handleHeartbeatReply,
   handleSnapshot,
   maybeTransfer,
-  countOwnEntries,
+  replyRejected,
   reportLogEnd,
   sendAppend,
 } from './replication.ts';
@@ -164,11 +165,10 @@ export class Raft {
   /** Answers a message from an older term. Leaders and candidates must learn the current term, or they would go on sending in vain. */
   #rejectOlderTerm(message: Message): void {
     const state = this.#state;
-    const common = { from: state.id, to: message.from, term: state.term };
     if (isFromLeader(message)) {
-      state.sendWhenDurable({ type: 'append-reply', ...common, index: 0, rejected: true, hintIndex: 0, hintTerm: 0 });
+      replyRejected(state, message.from, 0, 0, 0);
     } else if (message.type === 'vote' && message.preVote) {
-      state.sendNow({ type: 'vote-reply', ...common, preVote: true, granted: false });
+      state.sendNow({ type: 'vote-reply', from: state.id, to: message.from, term: state.term, preVote: true, granted: false });
     }
   }
 

@@ -6,12 +6,6 @@ import { quorumValue } from './quorum.ts';
 import { answerReads, renewLease } from './reads.ts';
 import { type Leadership, mustLead, type RaftState } from './state.ts';
 
-const NO_DATA = new Uint8Array();
-
-export function appendNoop(state: RaftState): void {
-  appendOwn(state, [{ kind: 'noop', data: NO_DATA }]);
-}
-
 /** Appends entries as the leader and sends them to all followers. Returns the index of the first one. */
 export function appendOwn(state: RaftState, contents: readonly Pick<Entry, 'kind' | 'data'>[]): number {
   const leadership = mustLead(state);
@@ -24,7 +18,7 @@ export function appendOwn(state: RaftState, contents: readonly Pick<Entry, 'kind
   return first;
 }
 
-export function broadcastAppend(state: RaftState): void {
+function broadcastAppend(state: RaftState): void {
   for (const id of mustLead(state).progress.keys()) if (id !== state.id) sendAppend(state, id);
 }
 
@@ -75,12 +69,8 @@ export function handleAppend(state: RaftState, request: AppendRequest): void {
   if (request.prevIndex < log.committed) {
     // Everything through `committed` is known to match, but later entries may be new.
     const known = request.entries.filter(({ index }) => index > log.committed);
-    const first = known[0];
-    if (first === undefined || first.index !== log.committed + 1) {
-      replyMatched(state, request.from, log.committed);
-      return;
-    }
-    accept(state, request, known);
+    if (known[0]?.index === log.committed + 1) accept(state, request, known);
+    else replyMatched(state, request.from, log.committed);
     return;
   }
   if (log.termOf(request.prevIndex) === request.prevTerm) {
@@ -88,16 +78,7 @@ export function handleAppend(state: RaftState, request: AppendRequest): void {
     return;
   }
   const hint = log.findConflict(request.prevIndex, request.prevTerm);
-  state.sendWhenDurable({
-    type: 'append-reply',
-    from: state.id,
-    to: request.from,
-    term: state.term,
-    index: request.prevIndex,
-    rejected: true,
-    hintIndex: hint.index,
-    hintTerm: hint.term,
-  });
+  replyRejected(state, request.from, request.prevIndex, hint.index, hint.term);
 }
 
 function accept(state: RaftState, request: AppendRequest, entries: readonly Entry[]): void {
@@ -129,19 +110,14 @@ export function handleSnapshot(state: RaftState, request: SnapshotRequest): void
  * index, or with a snapshot. Other servers ignore it.
  */
 export function reportLogEnd(state: RaftState): void {
-  const { id: from, term, leader, log } = state;
-  const rejection = {
-    type: 'append-reply',
-    from,
-    term,
-    index: log.lastIndex + 1,
-    rejected: true,
-    hintIndex: log.lastIndex,
-    hintTerm: 0,
-  } as const;
+  const { id, leader, log } = state;
   for (const to of leader === undefined ? membersOf(log.membership) : [leader]) {
-    if (to !== from) state.sendWhenDurable({ ...rejection, to });
+    if (to !== id) replyRejected(state, to, log.lastIndex + 1, log.lastIndex, 0);
   }
+}
+
+export function replyRejected(state: RaftState, to: NodeId, index: number, hintIndex: number, hintTerm: number): void {
+  state.sendWhenDurable({ type: 'append-reply', from: state.id, to, term: state.term, index, rejected: true, hintIndex, hintTerm });
 }
 
 function replyMatched(state: RaftState, to: NodeId, index: number): void {
@@ -214,7 +190,7 @@ export function countOwnEntries(state: RaftState): void {
  * Commits entries that a quorum has stored. Only entries of the current term are committed by counting (Raft 5.4.2). Returns whether the
  * commit index has increased.
  */
-export function maybeCommit(state: RaftState): boolean {
+function maybeCommit(state: RaftState): boolean {
   const { log } = state;
   const leadership = mustLead(state);
   const index = quorumValue(log.membership, (id) => leadership.progress.get(id)?.match ?? 0);
@@ -228,7 +204,7 @@ export function maybeCommit(state: RaftState): boolean {
 }
 
 /** Starts tracking new members and stops tracking removed ones. */
-export function membershipChanged(state: RaftState): void {
+function membershipChanged(state: RaftState): void {
   const { log } = state;
   const { progress } = mustLead(state);
   const members = new Set(membersOf(log.membership));

@@ -125,29 +125,21 @@ export class RaftState {
 
   takeEffects(): Effects {
     const effects: Effects = {
-      messages: this.#take('messages'),
+      messages: this.#messages,
       persist: this.#takePersist(),
       committed: this.#takeCommitted(),
-      reads: this.#takeReads(),
+      reads: this.#reads,
       status: this.#takeStatus(),
     };
-    return effects;
-  }
-
-  #take(kind: 'messages' | 'afterPersist'): readonly Message[] {
-    if (kind === 'messages') {
-      const messages = this.#messages;
-      this.#messages = [];
-      return messages;
-    }
-    const messages = this.#afterPersist;
+    this.#messages = [];
     this.#afterPersist = [];
-    return messages;
+    this.#reads = [];
+    return effects;
   }
 
   #takePersist(): Effects['persist'] {
     const entries = this.log.takeUnsaved();
-    const messages = this.#take('afterPersist');
+    const messages = this.#afterPersist;
     const snapshot = this.#snapshot;
     if (!this.#hardStateChanged && entries.length === 0 && snapshot === undefined && messages.length === 0) return undefined;
     // Save the commit index whenever something else is written anyway.
@@ -169,12 +161,6 @@ export class RaftState {
     const entries = this.log.slice(this.#emitted + 1, through);
     this.#emitted = through;
     return entries;
-  }
-
-  #takeReads(): readonly ReadState[] {
-    const reads = this.#reads;
-    this.#reads = [];
-    return reads;
   }
 
   #takeStatus(): Status | undefined {

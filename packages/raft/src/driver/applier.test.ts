@@ -26,7 +26,8 @@ async function turns(sliceMs: number): Promise<number[]> {
       snapshot: () => (async function* () {})(),
       restore: () => Promise.resolve(),
     },
-    { clock, metrics: new NodeMetrics(clock, silentMetrics, 100) },
+    clock,
+    new NodeMetrics(clock, silentMetrics, 100),
     5,
     0,
     { applied: () => undefined, failed: (error) => expect.unreachable(String(error)) },
@@ -63,7 +64,7 @@ describe('applying', () => {
     const propose = (): void => {
       if (next <= 100) queueMicrotask(() => applier.push([entry(next++, 1)]));
     };
-    const applier: Applier = new Applier(machine, { clock, metrics: new NodeMetrics(clock, silentMetrics, 100) }, 5, 0, {
+    const applier: Applier = new Applier(machine, clock, new NodeMetrics(clock, silentMetrics, 100), 5, 0, {
       applied: propose,
       failed: (error) => expect.unreachable(String(error)),
     });

@@ -18,11 +18,6 @@ export interface ApplierEvents {
   failed(error: unknown): void;
 }
 
-interface ApplierDeps {
-  readonly clock: Clock;
-  readonly metrics: NodeMetrics;
-}
-
 /**
  * Applies committed entries in order, and yields to the event loop in between. It draws on the process's budget for long work, but waits in
  * no `SliceQueue`, because every commit would then be answered one turn later.
@@ -45,7 +40,7 @@ export class Applier {
   #applying: Promise<unknown> | undefined;
   applied: number;
 
-  constructor(machine: StateMachine, { clock, metrics }: ApplierDeps, turnMs: number, applied: number, events: ApplierEvents) {
+  constructor(machine: StateMachine, clock: Clock, metrics: NodeMetrics, turnMs: number, applied: number, events: ApplierEvents) {
     this.#machine = machine;
     this.#clock = clock;
     this.#metrics = metrics;

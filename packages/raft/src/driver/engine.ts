@@ -2,30 +2,22 @@ import { messageOf, type Timer, toError } from '@lictor/base';
 import type { Effects, PersistBatch, Status } from '../core/effects.ts';
 import type { Entry, Membership, SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
-import { isSoleVoter, membersOf } from '../core/membership.ts';
+import { isSoleVoter, memberAddresses, membersOf } from '../core/membership.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import { Raft } from '../core/raft.ts';
 import { Applier } from './applier.ts';
 import { Lag } from './lag.ts';
 import { LogWriter, type Written } from './log-writer.ts';
-import { MembershipChanges } from './membership-changes.ts';
 import { NodeMetrics } from './node-metrics.ts';
-import { otherAddresses, transferTarget } from './node-status.ts';
 import type { NodeDeps, NodeOptions } from './options.ts';
 import { ProposalQueue } from './proposal-queue.ts';
-import { ReadQueue } from './read-queue.ts';
 import type { RecoveredNode } from './recover.ts';
 import { SnapshotExchange } from './snapshot-exchange.ts';
 import { Snapshotter } from './snapshotter.ts';
-import { StallWatch } from './stall-watch.ts';
-import { type Applied, IndexWaiters, Proposals } from './waiters.ts';
+import { StallDetector, transferTarget } from './stall-detector.ts';
+import { type Applied, IndexWaiters, MembershipChanges, Proposals, ReadQueue } from './waiters.ts';
 
 const ALONE_TICK_MS = 1000;
-
-export interface EngineEvents {
-  /** The role, the term, the leader or the membership has changed. */
-  changed(): void;
-}
 
 /** Runs the core from start to stop: passes inputs to it and carries out its effects. */
 export class Engine {
@@ -35,12 +27,13 @@ export class Engine {
   readonly lag: Lag;
   readonly #options: NodeOptions;
   readonly #deps: NodeDeps;
-  readonly #events: EngineEvents;
+  /** Is called when the role, the term, the leader or the membership has changed. */
+  readonly #onChange: () => void;
   readonly #writer: LogWriter;
   readonly #exchange: SnapshotExchange;
   readonly #queue: ProposalQueue;
   readonly #metrics: NodeMetrics;
-  readonly #stalls: StallWatch;
+  readonly #stalls: StallDetector;
   readonly #proposals = new Proposals();
   readonly #changes = new MembershipChanges();
   readonly #reads = new ReadQueue((id) => this.input(() => this.raft.read(id, this.#deps.clock.monotonic())));
@@ -50,12 +43,12 @@ export class Engine {
   #membership: Membership | undefined;
   #draining = false;
 
-  constructor(options: NodeOptions, deps: NodeDeps, metrics: NodeMetrics, recovered: RecoveredNode, events: EngineEvents) {
+  constructor(options: NodeOptions, deps: NodeDeps, metrics: NodeMetrics, recovered: RecoveredNode, onChange: () => void) {
     this.#options = options;
     this.#deps = deps;
-    this.#events = events;
+    this.#onChange = onChange;
     this.#metrics = metrics;
-    this.#stalls = new StallWatch(options);
+    this.#stalls = new StallDetector(options);
     this.#exchange = new SnapshotExchange(deps, metrics);
     this.#queue = new ProposalQueue(
       options,
@@ -74,7 +67,7 @@ export class Engine {
       written: (written) => this.#written(written),
       failed,
     });
-    this.applier = new Applier(machine, { clock, metrics }, options.applyTurnMs, applied, {
+    this.applier = new Applier(machine, clock, metrics, options.applyTurnMs, applied, {
       applied: (entries, results) => this.#applied(entries, results),
       failed,
     });
@@ -107,7 +100,7 @@ export class Engine {
     await this.#deps.transport.stop();
     await this.#writer.stop();
     await this.applier.stop();
-    await this.snapshotter.stop();
+    await this.snapshotter.idle();
     await this.#deps.log.close();
   }
 
@@ -178,14 +171,14 @@ export class Engine {
 
   #watchStalls(nowMs: number, nextMs: number): void {
     const { raft } = this;
-    const verdict = this.#stalls.tick({ nowMs, writingSinceMs: this.#writer.sinceMs, isLeader: raft.role === 'leader' }, nextMs);
-    if (verdict === 'lead') return;
+    const action = this.#stalls.tick({ nowMs, writingSinceMs: this.#writer.sinceMs, isLeader: raft.role === 'leader' }, nextMs);
+    if (action === 'lead') return;
     const target = transferTarget(raft, this.#options.id);
     if (target === undefined) return;
     const { logger, metrics } = this.#deps;
-    logger.warn('leader stalled, giving up leadership', { stalledMs: Math.round(this.#stalls.stalledMs), verdict, target });
+    logger.warn('leader stalled, giving up leadership', { stalledMs: Math.round(this.#stalls.stalledMs), verdict: action, target });
     metrics.incrCounter('raft.leader.stalled', 1);
-    if (verdict === 'step-down') raft.stepDown(nowMs);
+    if (action === 'step-down') raft.stepDown(nowMs);
     else if (!raft.isTransferring) raft.transferLeadership(target, nowMs);
   }
 
@@ -229,14 +222,10 @@ export class Engine {
     if (this.#draining || this.#stopped) return;
     this.#draining = true;
     try {
-      for (let busy = true; busy && !this.#isStopped(); ) busy = this.#execute(this.raft.takeEffects());
+      for (let busy = true; busy && !this.isStopped; ) busy = this.#execute(this.raft.takeEffects());
     } finally {
       this.#draining = false;
     }
-  }
-
-  #isStopped(): boolean {
-    return this.#stopped;
   }
 
   #execute({ messages, persist, committed, reads, status }: Effects): boolean {
@@ -255,7 +244,7 @@ export class Engine {
     if (status !== undefined) this.#statusChanged(status);
     const isNews = status !== undefined || hasMembershipChanged;
     // Listeners may give the core new inputs.
-    if (isNews) this.#events.changed();
+    if (isNews) this.#onChange();
     return isNews || messages.length > 0 || persist !== undefined || committed.length > 0 || reads.length > 0;
   }
 
@@ -347,7 +336,7 @@ export class Engine {
     const { membership } = this.raft;
     if (membership === this.#membership) return false;
     this.#membership = membership;
-    this.#deps.transport.setPeers(otherAddresses(membership, this.#options.id));
+    this.#deps.transport.setPeers(new Map(memberAddresses(membership).filter(([id]) => id !== this.#options.id)));
     if (this.#timer !== undefined) {
       // A new member waits for its first heartbeat, so tick now.
       this.#timer.cancel();

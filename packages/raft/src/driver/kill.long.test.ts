@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { seededRandom } from '@lictor/base';
 import { afterAll, describe, expect, it } from 'vitest';
 
-const VICTIM = join(import.meta.dirname, 'testing', 'victim.ts');
+const SERVER_SCRIPT = join(import.meta.dirname, 'testing', 'single-server.ts');
 const ROUNDS = 5;
 const folders: string[] = [];
 const children: ChildProcess[] = [];
@@ -19,7 +19,7 @@ afterAll(async () => {
 
 /** Runs a server until it has acknowledged this many commands, then kills it while others are in flight. */
 async function live(folder: string, acknowledgements: number): Promise<{ readonly recovered: readonly number[]; readonly last: number }> {
-  const child = spawn(process.execPath, ['--conditions=lictor-source', VICTIM, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, ['--conditions=lictor-source', SERVER_SCRIPT, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
   children.push(child);
   let recovered: readonly number[] = [];
   let last = 0;

@@ -86,7 +86,7 @@ export class LogWriter {
         const written = await this.#write(batches);
         this.#writing = false;
         // The callback may push new batches, which the next round writes.
-        if (!this.#isStopped()) this.#events.written(written);
+        if (!this.#stopped) this.#events.written(written);
       }
     } catch (thrown) {
       this.#stopped = true;
@@ -94,10 +94,6 @@ export class LogWriter {
     } finally {
       this.#running = undefined;
     }
-  }
-
-  #isStopped(): boolean {
-    return this.#stopped;
   }
 
   /** Takes the batches before the next one that starts with a snapshot. */

@@ -1,12 +1,12 @@
-import type { NodeId } from '../core/entry.ts';
+import type { Membership, NodeId } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
-import type { MembershipChange } from '../core/membership.ts';
-import { bootstrap } from './bootstrap.ts';
+import { encodeMembership, type MembershipChange } from '../core/membership.ts';
 import { Engine, notRunning } from './engine.ts';
 import { NodeMetrics } from './node-metrics.ts';
-import { nodeStatus, transferTarget } from './node-status.ts';
-import type { NodeOptions, NodeDeps, NodeStatus } from './options.ts';
+import type { NodeDeps, NodeOptions, NodeStatus } from './options.ts';
+import type { LogStore } from './ports.ts';
 import { recover } from './recover.ts';
+import { transferTarget } from './stall-detector.ts';
 import type { Applied } from './waiters.ts';
 
 /**
@@ -41,7 +41,7 @@ export class RaftNode {
       await log.close();
       throw thrown;
     });
-    this.#engine = new Engine(this.#options, this.#deps, nodeMetrics, recovered, { changed: () => this.#notifyListeners() });
+    this.#engine = new Engine(this.#options, this.#deps, nodeMetrics, recovered, () => this.#notifyListeners());
     await this.#engine.start();
   }
 
@@ -143,7 +143,27 @@ export class RaftNode {
   status(): NodeStatus {
     if (this.#engine === undefined) throw notRunning();
     const { raft, applier, snapshotter } = this.#engine;
-    return nodeStatus(raft, this.#options.id, applier.applied, snapshotter.latest, this.#deps.clock.monotonic());
+    const { id } = this.#options;
+    const nowMs = this.#deps.clock.monotonic();
+    const { role, term, leader, membership, committed, firstIndex, lastIndex, lastTerm } = raft;
+    const peers = [...raft.progress].filter(([peer]) => peer !== id);
+    return {
+      id,
+      role,
+      term,
+      leader,
+      leaderAddress: leader !== undefined && Object.hasOwn(membership.addresses, leader) ? membership.addresses[leader] : undefined,
+      membership,
+      committed,
+      applied: applier.applied,
+      firstIndex,
+      lastIndex,
+      lastTerm,
+      snapshotIndex: snapshotter.latest.index,
+      snapshotTerm: snapshotter.latest.term,
+      lastContactMs: this.lastContactMs,
+      peers: peers.map(([peer, { match, heardMs }]) => ({ id: peer, match, lastContactMs: nowMs - heardMs })),
+    };
   }
 
   /** Calls the listener after each change of role, term, leader or membership. Returns a function that removes it. */
@@ -186,4 +206,19 @@ export class RaftNode {
     if (engine.raft.role !== 'leader') throw engine.notLeader();
     return engine;
   }
+}
+
+/**
+ * Writes the membership as the first entry of an empty log. Each initial server may do so with the same membership, because the entries are
+ * equal.
+ * @throws RaftError `already-bootstrapped`, `invalid-membership`
+ */
+export async function bootstrap(log: LogStore, membership: Membership): Promise<void> {
+  if (membership.voters.length === 0) throw new RaftError('invalid-membership', 'a cluster needs a voter');
+  const { hardState, entries } = await log.load();
+  if (hardState.term > 0 || entries.length > 0) throw new RaftError('already-bootstrapped', 'the log is not empty');
+  await log.write({
+    hardState: { term: 1, vote: undefined, commit: 0 },
+    entries: [{ index: 1, term: 1, kind: 'membership', data: encodeMembership(membership) }],
+  });
 }

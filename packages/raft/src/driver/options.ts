@@ -62,9 +62,6 @@ export interface NodeDeps {
   onFailure(error: Error): void;
 }
 
-/** @deprecated Renamed to `NodeDeps`. */
-export type NodePorts = NodeDeps;
-
 export interface NodeStatus extends Status {
   readonly id: NodeId;
   /** The leader's address as `ip:port`. */

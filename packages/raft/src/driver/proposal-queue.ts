@@ -87,9 +87,7 @@ export class ProposalQueue {
   }
 
   failAll(error: Error): void {
-    const queue = this.#queue;
-    this.#queue = [];
     this.#bytes = 0;
-    for (const { reject } of queue) reject(error);
+    for (const { reject } of this.#queue.splice(0)) reject(error);
   }
 }

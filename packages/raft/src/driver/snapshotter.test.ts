@@ -23,6 +23,6 @@ it.each([
   const snapshotter = new Snapshotter(options, deps, recovered, { metaAt, saved: () => undefined, evictable: () => undefined });
   const data = new Uint8Array(ENTRY_BYTES);
   for (let index = 1; index <= 50; index++) snapshotter.applied([{ index, term: 1, kind: 'command', data }]);
-  await snapshotter.stop();
+  await snapshotter.idle();
   expect(snapshotter.latest.index).toBe(due);
 });

@@ -100,7 +100,7 @@ export class Snapshotter {
    */
   async take(position: () => number | Promise<unknown>): Promise<void> {
     for (;;) {
-      await this.#idle();
+      await this.idle();
       const index = position();
       if (typeof index !== 'number') await index;
       else if (index <= this.latest.index) return;
@@ -109,10 +109,6 @@ export class Snapshotter {
         return;
       }
     }
-  }
-
-  async stop(): Promise<void> {
-    await this.#idle();
   }
 
   /**
@@ -134,7 +130,8 @@ export class Snapshotter {
     return this.#running;
   }
 
-  async #idle(): Promise<void> {
+  /** Resolves when the snapshot that is being written has ended. */
+  async idle(): Promise<void> {
     await this.#running?.catch(() => undefined);
   }
 

@@ -1,5 +1,8 @@
+import { setImmediate } from 'node:timers';
 import type { Entry } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
+import { isJoint } from '../core/membership.ts';
+import type { Raft } from '../core/raft.ts';
 
 export interface Applied {
   readonly index: number;
@@ -72,12 +75,89 @@ export class IndexWaiters {
   }
 
   failAll(error: Error): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const { reject } of waiting) reject(error);
+    for (const { reject } of this.#waiting.splice(0)) reject(error);
   }
 }
 
-export function unknownOutcome(why: string): RaftError {
+interface Change extends Waiter<void> {
+  readonly index: number;
+  readonly term: number;
+}
+
+/** Calls that wait for a membership change. Each ends when the last phase is committed, even if this server then no longer leads. */
+export class MembershipChanges {
+  #waiting: Change[] = [];
+
+  add(index: number, term: number, { resolve, reject }: Waiter<void>): void {
+    this.#waiting.push({ index, term, resolve, reject });
+  }
+
+  /** Call this after each commit, and before `leadershipLost`. */
+  settle(log: Raft): void {
+    if (this.#waiting.length === 0) return;
+    const isSettled = !isJoint(log.snapshotAt(log.committed).membership);
+    this.#waiting = this.#waiting.filter(({ index, term, resolve, reject }) => {
+      if (index > log.committed) return true;
+      if (log.termOf(index) !== term) reject(new RaftError('not-leader', 'another leader has replaced this entry'));
+      else if (isSettled) resolve();
+      else return true;
+      return false;
+    });
+  }
+
+  leadershipLost(term: number | undefined): void {
+    const lost = this.#waiting.filter((change) => change.term !== term);
+    this.#waiting = this.#waiting.filter((change) => change.term === term);
+    for (const { reject } of lost) reject(unknownOutcome('leadership was lost'));
+  }
+
+  failAll(why: string): void {
+    for (const { reject } of this.#waiting.splice(0)) reject(unknownOutcome(why));
+  }
+}
+
+/**
+ * Reads that wait for a quorum to confirm the leader. Those of one turn of the event loop become one read of the core. It starts after all of
+ * them have arrived, so its index and its heartbeat round are late enough for each.
+ */
+export class ReadQueue {
+  readonly #start: (id: number) => void;
+  readonly #waiting = new Map<number, Waiter<number>>();
+  #nextId = 1;
+  /** The read that has not started yet. */
+  #gathering: Promise<number> | undefined;
+
+  constructor(start: (id: number) => void) {
+    this.#start = start;
+  }
+
+  /** Resolves with the index that has to be applied before the read is answered. A server that is alone has no round to share. */
+  add(isAlone: boolean): Promise<number> {
+    this.#gathering ??= new Promise((resolve, reject) => {
+      const id = this.#nextId++;
+      this.#waiting.set(id, { resolve, reject });
+      const startSoon = isAlone ? queueMicrotask : setImmediate;
+      startSoon(() => {
+        this.#gathering = undefined;
+        if (this.#waiting.has(id)) this.#start(id);
+      });
+    });
+    return this.#gathering;
+  }
+
+  /** Removes a read that the core has answered. */
+  take(id: number): Waiter<number> | undefined {
+    const waiter = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    return waiter;
+  }
+
+  failAll(error: Error): void {
+    for (const { reject } of this.#waiting.values()) reject(error);
+    this.#waiting.clear();
+  }
+}
+
+function unknownOutcome(why: string): RaftError {
   return new RaftError('outcome-unknown', `${why} before the outcome was known; it may still be committed`);
 }

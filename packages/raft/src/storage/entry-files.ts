@@ -1,7 +1,7 @@
 import { constants, type FileHandle, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftError } from '../core/errors.ts';
-import type { LogDisk, StoredRecord } from './log-disk.ts';
+import type { LogDisk, StoredRecord } from './ports.ts';
 import { decodeReference, encodeReference, type Reference } from './log-record.ts';
 import { dropCache, syncFolder } from './system-files.ts';
 

@@ -1,13 +1,13 @@
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorCodeOf } from '@lictor/base';
 import { Level } from 'level';
 import { ADVICE, RaftError } from '../core/errors.ts';
 import { withEntryFiles } from './entry-files.ts';
-import { repairFiles, type TornWrite } from './leveldb/repair.ts';
-import { findDamagedTable } from './leveldb/table-file.ts';
-import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
+import { findDamagedTable, repairFiles, type TornWrite } from './leveldb/repair.ts';
 import { writeCount } from './log-record.ts';
-import { syncFolder } from './system-files.ts';
+import type { LogDisk, RecordBatch, StoredRecord } from './ports.ts';
+import { syncFolder, textOf } from './system-files.ts';
 
 /** The maximum number of records, and of bytes, that are read at once. */
 const READ_RECORDS = 512;
@@ -92,7 +92,7 @@ async function checkUnlocked(folder: string): Promise<void> {
     await probe.open(ONLY_NEW);
     await probe.close();
   } catch (thrown) {
-    if (thrown instanceof Error && thrown.cause instanceof Error && 'code' in thrown.cause && thrown.cause.code === 'LEVEL_LOCKED')
+    if (thrown instanceof Error && errorCodeOf(thrown.cause) === 'LEVEL_LOCKED')
       throw new RaftError('storage', `another process uses the raft log in ${folder}`, { cause: thrown });
   }
 }
@@ -126,10 +126,7 @@ async function findDamage(folder: string, names: readonly string[], sign: RegExp
   for (const name of names) {
     const line = (await textOf(join(folder, name))).split('\n').find((text) => sign.test(text));
     if (line === undefined) continue;
-    const marker = await open(join(folder, DAMAGED), 'w', 0o600);
-    await marker.writeFile(line);
-    await marker.sync();
-    await marker.close();
+    await writeFile(join(folder, DAMAGED), line, { mode: 0o600, flush: true });
     await refuseDamaged(folder);
   }
 }
@@ -137,15 +134,6 @@ async function findDamage(folder: string, names: readonly string[], sign: RegExp
 async function refuseDamaged(folder: string): Promise<void> {
   const damage = await textOf(join(folder, DAMAGED));
   if (damage !== '') throw new RaftError('corrupt', `the raft log in ${folder} has lost records: ${damage.trim()}. ${ADVICE}`);
-}
-
-async function textOf(path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (thrown) {
-    if (thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT') return '';
-    throw thrown;
-  }
 }
 
 async function* readRecords(level: Level<Buffer, Uint8Array>): AsyncGenerator<readonly StoredRecord[]> {

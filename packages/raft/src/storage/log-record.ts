@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { isObject } from '@lictor/base';
+import { isObject, maybeParseJson } from '@lictor/base';
 import type { Entry, EntryKind, HardState } from '../core/entry.ts';
 import { newerFormat } from '../core/errors.ts';
 
@@ -109,21 +109,13 @@ export function encodeLogState(state: LogState): Uint8Array {
 export function decodeLogState(bytes: Uint8Array): LogState | undefined {
   const record = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (record.length < 4 || record.readUInt32BE(0) !== crc32(record.subarray(4))) return undefined;
-  const fields = parseFields(record.toString('utf8', 4));
+  const fields = maybeParseJson(record.toString('utf8', 4));
+  if (!isObject(fields)) return undefined;
   const { version, term, vote, commit, lastIndex, lastChecksum } = fields;
   if (isCount(version)) checkVersion(version, VERSION);
   if (version !== VERSION || !isCount(term) || !isCount(commit) || !isCount(lastIndex) || !isCount(lastChecksum)) return undefined;
   if (vote !== undefined && typeof vote !== 'string') return undefined;
   return { hardState: { term, vote, commit }, lastIndex, lastChecksum };
-}
-
-function parseFields(json: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(json);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
 }
 
 function checkVersion(version: number, known: number): void {

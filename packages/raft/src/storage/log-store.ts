@@ -2,7 +2,7 @@ import { freeBytes } from '@lictor/base';
 import type { Entry, HardState } from '../core/entry.ts';
 import { ADVICE, RaftError } from '../core/errors.ts';
 import type { LogStore, StoredLog } from '../driver/ports.ts';
-import type { LogDisk, RecordBatch, StoredRecord } from './log-disk.ts';
+import type { LogDisk, RecordBatch, StoredRecord } from './ports.ts';
 import { decodeEntry, decodeLogState, encodeEntry, encodeLogState, type LogState } from './log-record.ts';
 
 const STATE_INDEX = 0;

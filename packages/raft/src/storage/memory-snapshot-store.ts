@@ -89,9 +89,7 @@ export class MemorySnapshotStore implements SnapshotStore {
 
   #take(decoder: SnapshotDecoder, { meta, frames }: Download, bytes: Uint8Array): void {
     for (const { frame } of decoder.push(bytes)) {
-      if (decoder.verifiedBytes > this.#maxBytes) throw new RaftError('corrupt', `the snapshot is larger than ${this.#maxBytes} bytes`);
-      if (!isSame(decoder.meta, meta))
-        throw new RaftError('corrupt', `expected a snapshot at ${meta.index} but got one at ${decoder.meta?.index ?? 0}`);
+      decoder.checkDownload(meta, this.#maxBytes);
       // Copy the frame, since the transport may reuse its buffer.
       frames.push(Uint8Array.from(frame));
     }

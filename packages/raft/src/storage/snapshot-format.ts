@@ -91,6 +91,13 @@ export class SnapshotDecoder {
     this.#rest = Buffer.from(this.#rest);
   }
 
+  /** Checks the frames so far against what their sender has announced. @throws RaftError `corrupt` */
+  checkDownload({ index, term }: SnapshotMeta, maxBytes: number): void {
+    if (this.verifiedBytes > maxBytes) throw new RaftError('corrupt', `the snapshot is larger than ${maxBytes} bytes`);
+    if (this.meta?.index === index && this.meta.term === term) return;
+    throw new RaftError('corrupt', `expected a snapshot at ${index} but got one at ${this.meta?.index ?? 0}`);
+  }
+
   #take(frame: Buffer): Uint8Array | undefined {
     const type = frame.readUInt8(0);
     const payload = frame.subarray(FRAME_HEADER_BYTES);

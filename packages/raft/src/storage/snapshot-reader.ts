@@ -1,6 +1,6 @@
 import { RaftError } from '../core/errors.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';
-import type { SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFiles } from './ports.ts';
 import { type Frame, SnapshotDecoder } from './snapshot-format.ts';
 
 /** Called when a snapshot turns out to be damaged that was valid before. */
@@ -21,17 +21,14 @@ export async function openSnapshot(files: SnapshotFiles, name: string, onDamage:
  */
 export function readersOf(files: SnapshotFiles, name: string, onDamage: OnDamage): Pick<StoredSnapshot, 'read' | 'state'> {
   return {
-    read: (offset = 0) => (offset === 0 ? bytesOf(files, name, onDamage) : files.read(name, offset)),
-    state: () => stateOf(files, name, onDamage),
+    async *read(offset = 0) {
+      if (offset > 0) yield* files.read(name, offset);
+      else for await (const { frame } of framesOf(files, name, onDamage)) yield frame;
+    },
+    async *state() {
+      for await (const { data } of framesOf(files, name, onDamage)) if (data !== undefined) yield data;
+    },
   };
-}
-
-async function* bytesOf(files: SnapshotFiles, name: string, onDamage: OnDamage): AsyncGenerator<Uint8Array> {
-  for await (const { frame } of framesOf(files, name, onDamage)) yield frame;
-}
-
-async function* stateOf(files: SnapshotFiles, name: string, onDamage: OnDamage): AsyncGenerator<Uint8Array> {
-  for await (const { data } of framesOf(files, name, onDamage)) if (data !== undefined) yield data;
 }
 
 async function* framesOf(files: SnapshotFiles, name: string, onDamage: OnDamage): AsyncGenerator<Frame> {

@@ -1,7 +1,7 @@
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { SnapshotReceiver, StoredSnapshot } from '../driver/ports.ts';
-import type { SnapshotFile, SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFile, SnapshotFiles } from './ports.ts';
 import { SnapshotDecoder } from './snapshot-format.ts';
 import { openSnapshot } from './snapshot-reader.ts';
 
@@ -42,9 +42,7 @@ export class FileReceiver implements SnapshotReceiver {
     this.#mustBeOpen();
     try {
       for (const { frame } of this.#decoder.push(bytes)) {
-        if (this.#decoder.verifiedBytes > this.#maxBytes)
-          throw new RaftError('corrupt', `the snapshot is larger than ${this.#maxBytes} bytes`);
-        this.#checkMeta();
+        this.#decoder.checkDownload(this.#meta, this.#maxBytes);
         await this.#file.append(frame);
       }
     } catch (thrown) {
@@ -80,13 +78,6 @@ export class FileReceiver implements SnapshotReceiver {
     if (!this.#isOpen) return;
     await this.close().catch(() => undefined);
     await this.#files.remove(partName(this.#meta));
-  }
-
-  #checkMeta(): void {
-    const { meta } = this.#decoder;
-    if (meta !== undefined && (meta.index !== this.#meta.index || meta.term !== this.#meta.term)) {
-      throw new RaftError('corrupt', `expected a snapshot at ${this.#meta.index} but got one at ${meta.index}`);
-    }
   }
 
   #mustBeOpen(): void {

@@ -8,7 +8,7 @@ import type { SnapshotMeta } from '../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import type { StoredSnapshot } from '../driver/ports.ts';
 import { MemorySnapshotStore } from './memory-snapshot-store.ts';
-import type { SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFiles } from './ports.ts';
 import { FileSnapshotStore } from './snapshot-store.ts';
 import { systemFiles } from './system-files.ts';
 import { MemoryFiles } from './testing/memory-files.ts';

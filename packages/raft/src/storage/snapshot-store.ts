@@ -1,8 +1,8 @@
-import { freeBytes, type Logger } from '@lictor/base';
+import { freeBytes, type Logger, oneAtATime } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import type { SnapshotReceiver, SnapshotStore, StoredSnapshot } from '../driver/ports.ts';
-import type { SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFiles } from './ports.ts';
 import { MAX_DATA_BYTES, SnapshotEncoder } from './snapshot-format.ts';
 import { openSnapshot, readersOf } from './snapshot-reader.ts';
 import { FileReceiver, partName, receivedName } from './snapshot-receiver.ts';
@@ -32,7 +32,7 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #logger: Logger;
   readonly #maxBytes: number;
   #receiver: FileReceiver | undefined;
-  #receiving: Promise<void> = Promise.resolve();
+  readonly #inTurn = oneAtATime();
   /** The snapshot that this process has written or verified. A large snapshot is then not read again for each follower that needs it. */
   #known: { readonly name: string; readonly snapshot: StoredSnapshot } | undefined;
 
@@ -87,9 +87,7 @@ export class FileSnapshotStore implements SnapshotStore {
 
   /** Runs one call at a time: two simultaneous downloads would write to the same file. */
   receive(meta: SnapshotMeta): Promise<SnapshotReceiver> {
-    const receiver = this.#receiving.then(() => this.#receive(meta));
-    this.#receiving = receiver.then(nothing, nothing);
-    return receiver;
+    return this.#inTurn(() => this.#receive(meta));
   }
 
   async #receive(meta: SnapshotMeta): Promise<SnapshotReceiver> {
@@ -126,8 +124,6 @@ export class FileSnapshotStore implements SnapshotStore {
     return (await this.#files.list()).filter((name) => NAME.test(name)).sort();
   }
 }
-
-function nothing(): void {}
 
 function digits(value: number): string {
   return String(value).padStart(20, '0');

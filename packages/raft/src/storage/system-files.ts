@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { lazyValue } from '@lictor/base';
+import { errorCodeOf, lazyValue } from '@lictor/base';
 import { loadDropPageCache } from '@lictor/base/system';
-import type { SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFiles } from './ports.ts';
 
 const READ_BYTES = 256 * 1024;
 const dropPageCache = lazyValue(loadDropPageCache);
@@ -64,4 +64,12 @@ export async function syncFolder(folder: string): Promise<void> {
   } finally {
     await handle.close();
   }
+}
+
+/** Returns an empty text for a file that does not exist. */
+export function textOf(path: string): Promise<string> {
+  return readFile(path, 'utf8').catch((thrown: unknown) => {
+    if (errorCodeOf(thrown) === 'ENOENT') return '';
+    throw thrown;
+  });
 }

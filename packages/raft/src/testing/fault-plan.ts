@@ -1,4 +1,4 @@
-import type { Random } from '@lictor/base';
+import { type Random, randomItem } from '@lictor/base';
 
 /** The kinds and rates of faults in one simulation, drawn from its seed. Different mistakes show under different faults. */
 export interface FaultPlan {
@@ -31,16 +31,15 @@ export const NO_FAULTS: FaultPlan = {
 };
 
 export function drawFaultPlan(random: Random): FaultPlan {
-  const pick = <T>(items: readonly [T, ...T[]]): T => items[Math.floor(random.float() * items.length)] ?? items[0];
   return {
-    delayMs: pick([3, 5, 40]),
-    slowDelayMs: pick([20, 100, 500]),
+    delayMs: randomItem(random, [3, 5, 40]),
+    slowDelayMs: randomItem(random, [20, 100, 500]),
     lossRate: random.float() * 0.2,
-    diskMs: pick([4, 4, 60, 150]),
-    downMs: pick([20, 500, 2000]),
-    faultEveryMs: pick([150, 500, 900]),
-    leaderCrashRate: pick([0, 0.5, 0.9]),
-    maxAppendBytes: pick([64, 64, 256]),
-    endsInTransfer: pick([false, true]),
+    diskMs: randomItem(random, [4, 4, 60, 150]),
+    downMs: randomItem(random, [20, 500, 2000]),
+    faultEveryMs: randomItem(random, [150, 500, 900]),
+    leaderCrashRate: randomItem(random, [0, 0.5, 0.9]),
+    maxAppendBytes: randomItem(random, [64, 64, 256]),
+    endsInTransfer: randomItem(random, [false, true]),
   };
 }

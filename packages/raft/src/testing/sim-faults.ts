@@ -1,7 +1,6 @@
-import type { Random } from '@lictor/base';
+import { type Random, randomItem } from '@lictor/base';
 import type { VirtualTime } from '@lictor/base/testing';
 import type { NodeId } from '../core/entry.ts';
-import { RaftError } from '../core/errors.ts';
 import type { MembershipChange } from '../core/membership.ts';
 import type { FaultPlan } from './fault-plan.ts';
 import { type Sent, SIM_OPTIONS, type SimNode } from './sim-node.ts';
@@ -17,7 +16,6 @@ export interface SimWorld {
   readonly hasFaults: boolean;
   readonly counts: { crashes: number; membershipChanges: number };
   leader(): SimNode | undefined;
-  pick<T>(items: readonly T[]): T | undefined;
   /** Lets one client write or read. */
   client(): void;
   write(node: SimNode): void;
@@ -55,7 +53,7 @@ export class SimFaults {
   /** Injects one random fault. */
   inject(): void {
     const dice = this.#world.random.float();
-    const node = this.#world.pick([...this.#world.nodes.values()]);
+    const node = randomItem(this.#world.random, [...this.#world.nodes.values()]);
     if (node === undefined) return;
     if (dice < 0.2) this.#crash(node);
     else if (dice < 0.27) this.#powerLoss();
@@ -138,15 +136,11 @@ export class SimFaults {
     const leader = this.#world.leader();
     if (leader === undefined) return;
     const changes = drawMembershipChanges([...this.#world.nodes.keys()], leader.raft?.membership.voters ?? [], this.#world.random);
-    leader.input((raft) => {
-      try {
-        raft.changeMembership(changes, this.#world.time.nowMs);
-        this.#world.counts.membershipChanges++;
-        this.maybeCrashSoon(leader);
-        this.#maybeSplit(leader, changes);
-      } catch (error) {
-        if (!(error instanceof RaftError)) throw error;
-      }
+    leader.request((raft) => {
+      raft.changeMembership(changes, this.#world.time.nowMs);
+      this.#world.counts.membershipChanges++;
+      this.maybeCrashSoon(leader);
+      this.#maybeSplit(leader, changes);
     });
   }
 
@@ -158,9 +152,12 @@ export class SimFaults {
   }
 
   /** Transfers leadership, with an optional fault just after the target has been told to campaign. */
-  transfer(fault: TransferFault | undefined = this.#world.pick(TRANSFER_FAULTS)): void {
+  transfer(fault: TransferFault | undefined = randomItem(this.#world.random, TRANSFER_FAULTS)): void {
     const leader = this.#world.leader();
-    const to = this.#world.pick([...this.#world.nodes.keys()].filter((id) => id !== leader?.id));
+    const to = randomItem(
+      this.#world.random,
+      [...this.#world.nodes.keys()].filter((id) => id !== leader?.id),
+    );
     if (leader === undefined || to === undefined) return;
     const callMs = fault === 'delayed' ? this.#delayCall(to) : 0;
     if (!this.#startTransfer(leader, to)) return;
@@ -192,13 +189,9 @@ export class SimFaults {
 
   #startTransfer(leader: SimNode, to: NodeId): boolean {
     let accepted = false;
-    leader.input((raft) => {
-      try {
-        raft.transferLeadership(to, this.#world.time.nowMs);
-        accepted = true;
-      } catch (error) {
-        if (!(error instanceof RaftError)) throw error;
-      }
+    leader.request((raft) => {
+      raft.transferLeadership(to, this.#world.time.nowMs);
+      accepted = true;
     });
     return accepted;
   }
@@ -224,8 +217,7 @@ export class SimFaults {
  */
 function drawMembershipChanges(ids: readonly NodeId[], voters: readonly NodeId[], random: Random): readonly MembershipChange[] {
   if (random.float() < 0.3) return ids.map((id): MembershipChange => ({ id, to: voters.includes(id) ? 'none' : 'voter' }));
-  const kinds: readonly MembershipChange['to'][] = ['voter', 'learner', 'none'];
   return ids
     .filter(() => random.float() < 0.4)
-    .map((id): MembershipChange => ({ id, to: kinds[Math.floor(random.float() * 3)] ?? 'voter' }));
+    .map((id): MembershipChange => ({ id, to: randomItem(random, ['voter', 'learner', 'none']) }));
 }

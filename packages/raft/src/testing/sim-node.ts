@@ -1,6 +1,7 @@
 import type { Random } from '@lictor/base';
 import type { PersistBatch } from '../core/effects.ts';
 import type { Entry, HardState, NodeId, SnapshotMeta } from '../core/entry.ts';
+import { RaftError } from '../core/errors.ts';
 import { EMPTY_MEMBERSHIP } from '../core/membership.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import { DEFAULT_LIMITS, type RaftOptions } from '../core/options.ts';
@@ -8,12 +9,10 @@ import { Raft } from '../core/raft.ts';
 import { nextState, SafetyViolation } from './observers.ts';
 
 /** The state that survives a crash. */
-interface Stored {
+export interface Stored {
   hardState: HardState;
   snapshot: SnapshotMeta;
-  /** The hash of the state machine in the snapshot. */
-  snapshotState: number;
-  entries: Entry[];
+  entries: readonly Entry[];
 }
 
 /** A message, with the data that the transport delivers with a snapshot. */
@@ -47,6 +46,8 @@ export class SimNode {
   readonly #random: Random;
   readonly #options: RaftOptions;
   readonly #stored: Stored;
+  /** The hash of the state machine in the stored snapshot. */
+  #snapshotState = 0;
   raft: Raft | undefined;
   #queue: PersistBatch[] = [];
   /** Counts the starts of this server. Acknowledgements of an earlier run are ignored. */
@@ -67,7 +68,6 @@ export class SimNode {
     this.#stored = {
       hardState: { term: 0, vote: undefined, commit: 0 },
       snapshot: { index: 0, term: 0, membership },
-      snapshotState: 0,
       entries: [],
     };
   }
@@ -77,10 +77,10 @@ export class SimNode {
   }
 
   start(nowMs: number): void {
-    const { hardState, snapshot, snapshotState, entries } = this.#stored;
+    const { hardState, snapshot, entries } = this.#stored;
     this.life++;
     this.applied = snapshot.index;
-    this.state = snapshotState;
+    this.state = this.#snapshotState;
     this.raft = new Raft(this.#options, { random: this.#random }, { hardState, snapshot, entries, applied: snapshot.index }, nowMs);
     this.flush();
   }
@@ -104,6 +104,17 @@ export class SimNode {
     this.flush();
   }
 
+  /** Like `input`, for a request that the core may refuse. */
+  request(act: (raft: Raft) => void): void {
+    this.input((raft) => {
+      try {
+        act(raft);
+      } catch (error) {
+        if (!(error instanceof RaftError)) throw error;
+      }
+    });
+  }
+
   /** The oldest batch has become durable. */
   persistDone(nowMs: number): void {
     const batch = this.#queue.shift();
@@ -123,7 +134,7 @@ export class SimNode {
     const snapshot = raft.snapshotAt(this.applied);
     raft.compact(snapshot, this.applied - trailing + 1);
     this.#stored.snapshot = snapshot;
-    this.#stored.snapshotState = this.state;
+    this.#snapshotState = this.state;
     this.#stored.entries = this.#stored.entries.filter(({ index }) => index > snapshot.index - trailing);
   }
 
@@ -169,18 +180,21 @@ export class SimNode {
       return;
     }
     const request: SnapshotRequest = { ...message, snapshot: this.#stored.snapshot };
-    this.#events.send({ message: request, snapshotState: this.#stored.snapshotState });
+    this.#events.send({ message: request, snapshotState: this.#snapshotState });
   }
 
-  #store({ hardState, snapshot, entries }: PersistBatch): void {
-    if (hardState !== undefined) this.#stored.hardState = hardState;
-    if (snapshot !== undefined) {
-      this.#stored.snapshot = snapshot;
-      this.#stored.snapshotState = this.#arrived.get(snapshot.index) ?? 0;
-      this.#stored.entries = [];
-    }
-    const first = entries[0];
-    if (first === undefined) return;
-    this.#stored.entries = [...this.#stored.entries.filter(({ index }) => index < first.index), ...entries];
+  #store(batch: PersistBatch): void {
+    storeBatch(this.#stored, batch);
+    if (batch.snapshot !== undefined) this.#snapshotState = this.#arrived.get(batch.snapshot.index) ?? 0;
   }
+}
+
+export function storeBatch(stored: Stored, { hardState, snapshot, entries }: PersistBatch): void {
+  stored.hardState = hardState ?? stored.hardState;
+  if (snapshot !== undefined) {
+    stored.snapshot = snapshot;
+    stored.entries = [];
+  }
+  const [first] = entries;
+  if (first !== undefined) stored.entries = [...stored.entries.filter(({ index }) => index < first.index), ...entries];
 }

@@ -1,9 +1,7 @@
-import { type Random, seededRandom } from '@lictor/base';
+import { hashText, type Random, randomItem, seededRandom } from '@lictor/base';
 import { VirtualTime } from '@lictor/base/testing';
 import type { NodeId } from '../core/entry.ts';
-import { RaftError } from '../core/errors.ts';
 import { isJoint } from '../core/membership.ts';
-import type { RaftOptions } from '../core/options.ts';
 import { drawFaultPlan, type FaultPlan, NO_FAULTS } from './fault-plan.ts';
 import { SafetyObserver, SafetyViolation } from './observers.ts';
 import { SimFaults, type SimWorld } from './sim-faults.ts';
@@ -11,10 +9,8 @@ import { type Sent, SIM_OPTIONS, SimNode } from './sim-node.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
-  readonly nodes?: number;
   /** The virtual time during which faults are injected. */
   readonly faultsMs?: number;
-  readonly raft?: Partial<RaftOptions>;
 }
 
 export interface SimulationResult {
@@ -26,11 +22,6 @@ export interface SimulationResult {
   readonly membershipChanges: number;
   /** A hash of everything that was applied. The same seed gives the same trace. */
   readonly trace: string;
-}
-
-interface PendingWrite {
-  readonly term: number;
-  readonly proposedMs: number;
 }
 
 interface PendingRead {
@@ -55,7 +46,8 @@ export class Simulation implements SimWorld {
   readonly #observer = new SafetyObserver();
   readonly time = new VirtualTime();
   readonly cut = new Set<string>();
-  readonly #writes = new Map<number, PendingWrite>();
+  /** The proposals that are not acknowledged, as `index.term`. */
+  readonly #writes = new Set<string>();
   readonly #reads = new Map<number, PendingRead>();
   #nextValue = 1;
   #nextRead = 1;
@@ -64,7 +56,7 @@ export class Simulation implements SimWorld {
   faultPlan: FaultPlan = NO_FAULTS;
   hasFaults = true;
   readonly #faults = new SimFaults(this);
-  #trace = 0x811c9dc5;
+  #trace = 0;
   readonly counts = { reads: 0, leaseReads: 0, elections: 0, crashes: 0, membershipChanges: 0 };
 
   constructor(options: SimulationOptions) {
@@ -74,7 +66,8 @@ export class Simulation implements SimWorld {
 
   /** @throws SafetyViolation, or Error when the healed cluster does not converge */
   run(): SimulationResult {
-    const { nodes = 3 + Math.floor(this.random.float() * 3), faultsMs = 20_000 } = this.#options;
+    const nodes = 3 + Math.floor(this.random.float() * 3);
+    const { faultsMs = 20_000 } = this.#options;
     const ids = Array.from({ length: nodes }, (_, position) => `n${position + 1}`);
     const voters = ids.slice(0, Math.max(1, nodes - Math.floor(this.random.float() * 2)));
     this.faultPlan = drawFaultPlan(this.random);
@@ -92,7 +85,7 @@ export class Simulation implements SimWorld {
     this.time.advance(FINAL_TRANSFER_MS);
     this.#heal();
     this.#converge();
-    return { committed: this.#observer.appliedMax, ...this.counts, trace: (this.#trace >>> 0).toString(16) };
+    return { committed: this.#observer.appliedMax, ...this.counts, trace: this.#trace.toString(16) };
   }
 
   #addNode(id: NodeId, voters: readonly NodeId[]): void {
@@ -105,7 +98,7 @@ export class Simulation implements SimWorld {
         persist: (of) => this.#persist(of),
         applied: (of, entry, previous, state) => {
           this.#observer.applied(of.id, of.raft?.term ?? 0, entry, previous, state);
-          this.#mix(`${of.id}:${entry.index}:${entry.term}`);
+          this.#trace = hashText(`${of.id}:${entry.index}:${entry.term}`, this.#trace);
           this.#settleWrite(of, entry.index, entry.term);
         },
         becameLeader: (of) => {
@@ -119,7 +112,7 @@ export class Simulation implements SimWorld {
         },
         read: (_of, readId, index) => this.#settleRead(readId, index),
       },
-      { maxAppendBytes: this.faultPlan.maxAppendBytes, ...this.#options.raft },
+      { maxAppendBytes: this.faultPlan.maxAppendBytes },
     );
     this.nodes.set(id, node);
     node.start(this.time.nowMs);
@@ -132,31 +125,27 @@ export class Simulation implements SimWorld {
   // Clients.
 
   client(): void {
-    const node = this.pick([...this.nodes.values()].filter(({ raft, paused }) => raft?.role === 'leader' && !paused));
+    const node = randomItem(
+      this.random,
+      [...this.nodes.values()].filter(({ raft, paused }) => raft?.role === 'leader' && !paused),
+    );
     if (node === undefined) return;
     if (this.random.float() < 0.6) this.write(node);
     else this.read(node);
   }
 
   write(node: SimNode): void {
-    node.input((raft) => {
-      try {
-        const size = 1 + Math.floor(this.random.float() * 60);
-        const data = Buffer.alloc(size, String(this.#nextValue++));
-        const { index, term } = raft.propose([data], this.time.nowMs);
-        this.#writes.set(index * 1000 + (term % 1000), { term, proposedMs: this.time.nowMs });
-      } catch (error) {
-        if (!(error instanceof RaftError)) throw error;
-      }
+    node.request((raft) => {
+      const size = 1 + Math.floor(this.random.float() * 60);
+      const data = Buffer.alloc(size, String(this.#nextValue++));
+      const { index, term } = raft.propose([data], this.time.nowMs);
+      this.#writes.add(`${index}.${term}`);
     });
   }
 
   /** The proposer learns the result when its own server has applied the entry. */
   #settleWrite(node: SimNode, index: number, term: number): void {
-    const key = index * 1000 + (term % 1000);
-    const write = this.#writes.get(key);
-    if (write?.term !== term || node.raft?.role !== 'leader') return;
-    this.#writes.delete(key);
+    if (node.raft?.role !== 'leader' || !this.#writes.delete(`${index}.${term}`)) return;
     this.#acknowledged = Math.max(this.#acknowledged, index);
   }
 
@@ -275,15 +264,5 @@ export class Simulation implements SimWorld {
           `${id} ${raft?.role ?? 'down'} term ${raft?.term ?? 0} last ${raft?.lastIndex ?? 0} commit ${raft?.committed ?? 0} applied ${applied} voters ${raft?.membership.voters.join() ?? ''}/${raft?.membership.outgoing.join() ?? ''}`,
       )
       .join('; ');
-  }
-
-  pick<T>(items: readonly T[]): T | undefined {
-    return items[Math.floor(this.random.float() * items.length)];
-  }
-
-  #mix(text: string): void {
-    for (let position = 0; position < text.length; position++) {
-      this.#trace = Math.imul(this.#trace ^ text.charCodeAt(position), 0x01000193);
-    }
   }
 }

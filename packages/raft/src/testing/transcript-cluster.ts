@@ -1,16 +1,11 @@
 import { seededRandom } from '@lictor/base';
 import type { PersistBatch } from '../core/effects.ts';
-import type { Entry, HardState, NodeId, SnapshotMeta } from '../core/entry.ts';
+import type { NodeId } from '../core/entry.ts';
 import type { Message } from '../core/message.ts';
 import { DEFAULT_LIMITS, type RaftOptions } from '../core/options.ts';
 import { Raft } from '../core/raft.ts';
+import { storeBatch, type Stored } from './sim-node.ts';
 import { formatEntry, formatMembership, formatMessage, formatSnapshot, formatWrite } from './transcript-format.ts';
-
-interface Stored {
-  hardState: HardState;
-  snapshot: SnapshotMeta;
-  entries: readonly Entry[];
-}
 
 interface Server {
   readonly id: NodeId;
@@ -34,14 +29,12 @@ export class TranscriptCluster {
   readonly #servers = new Map<NodeId, Server>();
   #network: Message[] = [];
   #nowMs = 0;
-  readonly #isolated = new Set<NodeId>();
-  #lines: string[] = [];
+  readonly isolated = new Set<NodeId>();
+  readonly #lines: string[] = [];
 
   /** Returns what has happened since the last call. */
   takeLines(): string[] {
-    const lines = this.#lines;
-    this.#lines = [];
-    return lines;
+    return this.#lines.splice(0);
   }
 
   note(line: string): void {
@@ -93,14 +86,6 @@ export class TranscriptCluster {
     }
   }
 
-  isolate(id: NodeId): void {
-    this.#isolated.add(id);
-  }
-
-  heal(): void {
-    this.#isolated.clear();
-  }
-
   get ids(): readonly NodeId[] {
     return [...this.#servers.keys()];
   }
@@ -120,7 +105,7 @@ export class TranscriptCluster {
     for (let left = count; left > 0; left--) {
       const batch = server.writes.shift();
       if (batch === undefined || server.raft === undefined) return;
-      this.#store(server, batch);
+      storeBatch(server.stored, batch);
       this.#lines.push(`${id} has written`);
       for (const message of batch.messages) this.#send(message);
       server.raft.persisted(batch.token, this.#nowMs);
@@ -174,7 +159,7 @@ export class TranscriptCluster {
 
   #deliver(message: Message): void {
     const server = this.#servers.get(message.to);
-    const isCut = this.#isolated.has(message.from) || this.#isolated.has(message.to);
+    const isCut = this.isolated.has(message.from) || this.isolated.has(message.to);
     if (server?.raft === undefined || isCut) {
       this.#lines.push(`lost: ${formatMessage(message)}`);
       return;
@@ -216,16 +201,6 @@ export class TranscriptCluster {
     const removed = this.#network.filter(matches);
     this.#network = this.#network.filter((message) => !removed.includes(message));
     return removed;
-  }
-
-  #store({ stored }: Server, { hardState, snapshot, entries }: PersistBatch): void {
-    stored.hardState = hardState ?? stored.hardState;
-    if (snapshot !== undefined) {
-      stored.snapshot = snapshot;
-      stored.entries = [];
-    }
-    const [first] = entries;
-    if (first !== undefined) stored.entries = [...stored.entries.filter(({ index }) => index < first.index), ...entries];
   }
 
   #get(id: NodeId): Server {

@@ -6,46 +6,33 @@ import type { Message } from '../core/message.ts';
 import type { RaftOptions } from '../core/options.ts';
 import { TranscriptCluster } from './transcript-cluster.ts';
 
-/** Runs a transcript and returns it with the actual output. `testdata/README.md` lists the commands. */
-export function runTranscript(text: string): string {
-  return run(text, new Interpreter());
-}
-
 type Arguments = readonly string[];
 
-class Interpreter implements TranscriptCommands {
-  readonly #cluster = new TranscriptCluster();
-  #nextRead = 1;
-
-  takeLines(): readonly string[] {
-    return this.#cluster.takeLines();
-  }
-
-  describeError(thrown: unknown): string | undefined {
-    return thrown instanceof RaftError ? `refused: ${thrown.code}` : undefined;
-  }
-
-  readonly commands: Readonly<Record<string, (words: Arguments) => void>> = {
-    cluster: (words) => this.#create(words),
-    server: ([id = '', ...words]) => this.#createOne(id, words),
-    wait: ([ms = '', ...ids]) => this.#cluster.wait(Number(ms), ids.length > 0 ? ids : this.#cluster.ids),
-    run: ([ms = '', ...ids]) => this.#cluster.run(Number(ms), ids.length > 0 ? ids : this.#cluster.ids),
+/** Runs a transcript and returns it with the actual output. `testdata/README.md` lists the commands. */
+export function runTranscript(text: string): string {
+  const cluster = new TranscriptCluster();
+  let nextRead = 1;
+  const commands: TranscriptCommands['commands'] = {
+    cluster: (words) => create(cluster, words),
+    server: ([id = '', ...words]) => createOne(cluster, id, words),
+    wait: ([ms = '', ...ids]) => cluster.wait(Number(ms), ids.length > 0 ? ids : cluster.ids),
+    run: ([ms = '', ...ids]) => cluster.run(Number(ms), ids.length > 0 ? ids : cluster.ids),
     isolate: (ids) => {
-      for (const id of ids) this.#cluster.isolate(id);
+      for (const id of ids) cluster.isolated.add(id);
     },
-    heal: () => this.#cluster.heal(),
-    deliver: (words) => this.#cluster.deliver(matcherOf(words)),
-    drop: (words) => this.#cluster.drop(matcherOf(words)),
-    sync: ([id = '', count]) => this.#cluster.sync(id, count === undefined ? undefined : Number(count)),
-    settle: (ids) => this.#cluster.settle(ids.length > 0 ? ids : this.#cluster.ids),
-    crash: ([id = '']) => this.#cluster.crash(id),
-    start: ([id = '']) => this.#cluster.start(id),
-    compact: ([id = '', from]) => this.#cluster.compact(id, Number(from)),
-    status: () => this.#cluster.status(),
-    progress: ([id = '']) => this.#cluster.progress(id),
-    campaign: ([id = '']) => this.#cluster.act(id, (raft, nowMs) => raft.campaign(nowMs)),
+    heal: () => cluster.isolated.clear(),
+    deliver: (words) => cluster.deliver(matcherOf(words)),
+    drop: (words) => cluster.drop(matcherOf(words)),
+    sync: ([id = '', count]) => cluster.sync(id, count === undefined ? undefined : Number(count)),
+    settle: (ids) => cluster.settle(ids.length > 0 ? ids : cluster.ids),
+    crash: ([id = '']) => cluster.crash(id),
+    start: ([id = '']) => cluster.start(id),
+    compact: ([id = '', from]) => cluster.compact(id, Number(from)),
+    status: () => cluster.status(),
+    progress: ([id = '']) => cluster.progress(id),
+    campaign: ([id = '']) => cluster.act(id, (raft, nowMs) => raft.campaign(nowMs)),
     propose: ([id = '', ...commands]) =>
-      this.#cluster.act(
+      cluster.act(
         id,
         (raft, nowMs) =>
           void raft.propose(
@@ -53,39 +40,35 @@ class Interpreter implements TranscriptCommands {
             nowMs,
           ),
       ),
-    change: ([id = '', ...changes]) => this.#cluster.act(id, (raft, nowMs) => void raft.changeMembership(changes.map(changeOf), nowMs)),
-    transfer: ([id = '', to = '']) => this.#cluster.act(id, (raft, nowMs) => raft.transferLeadership(to, nowMs)),
-    read: ([id = '']) => this.#cluster.act(id, (raft, nowMs) => raft.read(this.#nextRead++, nowMs)),
-    lease: ([id = '']) => {
-      let has = false;
-      this.#cluster.act(id, (raft, nowMs) => {
-        has = raft.hasLease(nowMs);
-      });
-      this.#cluster.note(`${id} has ${has ? 'a' : 'no'} lease`);
-    },
+    change: ([id = '', ...changes]) => cluster.act(id, (raft, nowMs) => void raft.changeMembership(changes.map(changeOf), nowMs)),
+    transfer: ([id = '', to = '']) => cluster.act(id, (raft, nowMs) => raft.transferLeadership(to, nowMs)),
+    read: ([id = '']) => cluster.act(id, (raft, nowMs) => raft.read(nextRead++, nowMs)),
+    lease: ([id = '']) => cluster.act(id, (raft, nowMs) => cluster.note(`${id} has ${raft.hasLease(nowMs) ? 'a' : 'no'} lease`)),
     'snapshot-sent': ([id = '', to = '', outcome]) =>
-      this.#cluster.act(id, (raft, nowMs) => raft.snapshotSent(to, outcome === 'delivered', nowMs)),
+      cluster.act(id, (raft, nowMs) => raft.snapshotSent(to, outcome === 'delivered', nowMs)),
   };
+  const describeError = (thrown: unknown): string | undefined => (thrown instanceof RaftError ? `refused: ${thrown.code}` : undefined);
+  return run(text, { commands, takeLines: () => cluster.takeLines(), describeError });
+}
 
-  /** `n1 n2 n3 learners=n4 inflight=2` creates these servers with the same empty log. */
-  #create(words: Arguments): void {
-    const voters = words.filter((word) => !word.includes('='));
-    const learners = valuesOf(words, 'learners');
-    for (const id of [...voters, ...learners]) this.#add(id, { ...EMPTY_MEMBERSHIP, voters, learners }, words);
-  }
+/** `n1 n2 n3 learners=n4 inflight=2` creates these servers with the same empty log. */
+function create(cluster: TranscriptCluster, words: Arguments): void {
+  const voters = words.filter((word) => !word.includes('='));
+  const learners = valuesOf(words, 'learners');
+  for (const id of [...voters, ...learners]) add(cluster, id, { ...EMPTY_MEMBERSHIP, voters, learners }, words);
+}
 
-  /** `n4 of=n1,n2,n3 log=1.1,2.1 term=2 commit=1` creates one server with this log. */
-  #createOne(id: NodeId, words: Arguments): void {
-    this.#add(id, { ...EMPTY_MEMBERSHIP, voters: valuesOf(words, 'of') }, words);
-  }
+/** `n4 of=n1,n2,n3 log=1.1,2.1 term=2 commit=1` creates one server with this log. */
+function createOne(cluster: TranscriptCluster, id: NodeId, words: Arguments): void {
+  add(cluster, id, { ...EMPTY_MEMBERSHIP, voters: valuesOf(words, 'of') }, words);
+}
 
-  #add(id: NodeId, membership: Membership, words: Arguments): void {
-    const entries = valuesOf(words, 'log').map(entryOf);
-    const term = Number(valuesOf(words, 'term')[0] ?? entries.at(-1)?.term ?? 0);
-    const commit = Number(valuesOf(words, 'commit')[0] ?? 0);
-    const snapshot = { index: 0, term: 0, membership };
-    this.#cluster.add(id, { hardState: { term, vote: undefined, commit }, snapshot, entries }, optionsOf(words));
-  }
+function add(cluster: TranscriptCluster, id: NodeId, membership: Membership, words: Arguments): void {
+  const entries = valuesOf(words, 'log').map(entryOf);
+  const term = Number(valuesOf(words, 'term')[0] ?? entries.at(-1)?.term ?? 0);
+  const commit = Number(valuesOf(words, 'commit')[0] ?? 0);
+  const snapshot = { index: 0, term: 0, membership };
+  cluster.add(id, { hardState: { term, vote: undefined, commit }, snapshot, entries }, optionsOf(words));
 }
 
 /** Matches messages by `n1>n2`, `>n2`, `n1>` or a message type; by all words if there are several. */

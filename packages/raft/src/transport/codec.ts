@@ -1,7 +1,7 @@
 import { compactBytes } from '@lictor/base';
 import { MSGPACK_OPTIONS } from '@lictor/protocol/internal';
 import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
-import type { Entry, EntryKind, Membership, SnapshotMeta } from '../core/entry.ts';
+import type { Entry, EntryKind } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
 import { decodeMembership, encodeMembership } from '../core/membership.ts';
 import type { Message, MessageType } from '../core/message.ts';
@@ -93,7 +93,7 @@ function fromList(fields: Fields): Message {
     case 'heartbeat-reply':
       return { type, ...head, round: fields.count() };
     case 'snapshot':
-      return { type, ...head, snapshot: readMeta(fields) };
+      return { type, ...head, snapshot: { index: fields.count(), term: fields.count(), membership: decodeMembership(fields.bytes()) } };
     case 'timeout-now':
       return { type, ...head };
     default:
@@ -114,13 +114,6 @@ function readEntries(items: readonly unknown[], prevIndex: number, term: number)
     lastTerm = entry.term;
     return { index, term: entry.term, kind, data };
   });
-}
-
-function readMeta(fields: Fields): SnapshotMeta {
-  const index = fields.count();
-  const term = fields.count();
-  const membership: Membership = decodeMembership(fields.bytes());
-  return { index, term, membership };
 }
 
 /** Reads the items of a list in order and checks the type of each. */

@@ -1,12 +1,10 @@
 import * as grpc from '@grpc/grpc-js';
-import type { Clock, Logger, Metrics } from '@lictor/base';
 import type { NodeId } from '../core/entry.ts';
 import type { Message, SnapshotRequest } from '../core/message.ts';
 import type { StoredSnapshot, Transport, TransportHandler } from '../driver/ports.ts';
 import { decodeFrame, MAX_FRAME_BYTES } from './codec.ts';
-import { Peer } from './peer.ts';
-import { EXCHANGE, METADATA, SNAPSHOT } from './protocol.ts';
-import { widenReceiveWindow } from './receive-window.ts';
+import { type GrpcTransportDeps, Peer, type PeerOptions } from './peer.ts';
+import { EXCHANGE, METADATA, SNAPSHOT, widenReceiveWindow } from './protocol.ts';
 import { receiveSnapshot } from './snapshot-stream.ts';
 
 export type RaftCall = grpc.ServerReadableStream<Buffer, Buffer> | grpc.ServerDuplexStream<Buffer, Buffer>;
@@ -29,15 +27,6 @@ export interface GrpcTransportOptions {
 
 /** The transport only adds its service to the server, so the caller may pass one that is not created yet. */
 type Options = Omit<GrpcTransportOptions, 'server'> & { readonly server: Pick<grpc.Server, 'addService'> };
-
-export interface GrpcTransportDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-}
-
-/** @deprecated Renamed to `GrpcTransportDeps`. */
-export type GrpcTransportPorts = GrpcTransportDeps;
 
 /** Limits the memory that a peer can use, and detects dead connections by pings. */
 export const GRPC_SERVER_OPTIONS: grpc.ServerOptions = {
@@ -131,7 +120,7 @@ export class GrpcTransport implements Transport {
     return Promise.resolve();
   }
 
-  #peerOptions(id: NodeId, address: string): ConstructorParameters<typeof Peer>[2] {
+  #peerOptions(id: NodeId, address: string): PeerOptions {
     const metadata = new grpc.Metadata();
     metadata.set(METADATA.cluster, this.#options.clusterId);
     metadata.set(METADATA.from, this.#options.id);
@@ -220,9 +209,6 @@ export class GrpcTransport implements Transport {
   }
 }
 
-interface CallStatus {
-  readonly code: grpc.status;
-  readonly details: string;
-}
+type CallStatus = Pick<grpc.StatusObject, 'code' | 'details'>;
 
 const STOPPED: CallStatus = { code: grpc.status.UNAVAILABLE, details: 'raft is not running on this server' };

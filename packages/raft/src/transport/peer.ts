@@ -8,7 +8,13 @@ import { CommitNotices } from './commit-notices.ts';
 import { EXCHANGE } from './protocol.ts';
 import { sendSnapshot } from './snapshot-stream.ts';
 
-interface PeerOptions {
+export interface GrpcTransportDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+export interface PeerOptions {
   readonly metadata: grpc.Metadata;
   readonly credentials: grpc.ChannelCredentials;
   readonly channel: grpc.ChannelOptions;
@@ -34,7 +40,7 @@ export class Peer {
   readonly id: NodeId;
   readonly address: string;
   readonly #options: PeerOptions;
-  readonly #deps: { readonly clock: Clock; readonly logger: Logger; readonly metrics: Metrics };
+  readonly #deps: GrpcTransportDeps;
   readonly #notices: CommitNotices;
   #client: grpc.Client;
   #stream: Stream | undefined;
@@ -46,12 +52,7 @@ export class Peer {
   #closed = false;
   #hasLoggedRefusal = false;
 
-  constructor(
-    id: NodeId,
-    address: string,
-    options: PeerOptions,
-    deps: { readonly clock: Clock; readonly logger: Logger; readonly metrics: Metrics },
-  ) {
+  constructor(id: NodeId, address: string, options: PeerOptions, deps: GrpcTransportDeps) {
     this.id = id;
     this.address = address;
     this.#options = options;

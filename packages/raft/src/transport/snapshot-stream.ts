@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type Client, type ClientDuplexStream, type Metadata, type ServerDuplexStream, status } from '@grpc/grpc-js';
+import { type Client, type Metadata, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { messageOf } from '@lictor/base';
 import type { SnapshotMeta } from '../core/entry.ts';
 import { RaftError } from '../core/errors.ts';
@@ -15,17 +15,19 @@ const PART_BYTES = 256 * 1024;
 export async function sendSnapshot(client: Client, metadata: Metadata, message: SnapshotRequest, snapshot: StoredSnapshot): Promise<void> {
   const { path, requestSerialize, responseDeserialize } = SNAPSHOT;
   const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
-  const answers = answersOf(call);
+  const failed = new Promise<never>((_, reject) => call.once('error', reject));
+  failed.catch(() => undefined);
+  const answers = (call as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
   call.write(encodeFrame([{ ...message, snapshot: snapshot.meta }]));
-  const offset = await answers.next();
+  const offset = await Promise.race([answers.next(), failed]);
   if (offset.done === true || offset.value.length !== OFFSET_BYTES) throw new Error('the peer did not send the start offset');
   for await (const chunk of snapshot.read(Number(offset.value.readBigUInt64BE()))) {
     for (let at = 0; at < chunk.length; at += PART_BYTES) {
-      if (!call.write(Buffer.from(chunk.subarray(at, at + PART_BYTES)))) await Promise.race([once(call, 'drain'), answers.failed]);
+      if (!call.write(Buffer.from(chunk.subarray(at, at + PART_BYTES)))) await Promise.race([once(call, 'drain'), failed]);
     }
   }
   call.end();
-  const done = await answers.next();
+  const done = await Promise.race([answers.next(), failed]);
   if (done.done === true) throw new Error('the peer did not confirm the snapshot');
 }
 
@@ -61,17 +63,4 @@ export async function receiveSnapshot(
     call.emit('error', { code: status.ABORTED, details: messageOf(error) });
     throw error;
   }
-}
-
-interface Answers {
-  next(): Promise<IteratorResult<Buffer>>;
-  /** Rejects with the error of the call. */
-  readonly failed: Promise<never>;
-}
-
-function answersOf(call: ClientDuplexStream<Buffer, Buffer>): Answers {
-  const failed = new Promise<never>((_, reject) => call.once('error', reject));
-  failed.catch(() => undefined);
-  const iterator = (call as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
-  return { next: () => Promise.race([iterator.next(), failed]), failed };
 }

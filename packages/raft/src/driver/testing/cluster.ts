@@ -1,4 +1,4 @@
-import { seededRandom } from '@lictor/base';
+import { type Clock, seededRandom, type Timer } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import type { NodeId } from '../../core/entry.ts';
 import { EMPTY_MEMBERSHIP } from '../../core/membership.ts';
@@ -8,19 +8,22 @@ import { FileSnapshotStore } from '../../storage/snapshot-store.ts';
 import { MemoryDisk } from '../../storage/testing/memory-disk.ts';
 import { MemoryFiles } from '../../storage/testing/memory-files.ts';
 import { RaftNode } from '../node.ts';
-import { DEFAULT_NODE_LIMITS, type NodeOptions } from '../options.ts';
+import { DEFAULT_NODE_LIMITS, type NodeDeps, type NodeOptions } from '../options.ts';
 import { ListMachine } from './list-machine.ts';
 import { MemoryMetrics } from './memory-metrics.ts';
 import { MemoryNetwork } from './memory-network.ts';
-import { StallableClock } from './stallable-clock.ts';
 
-const TIMING = { heartbeatMs: 50, electionTimeoutMs: 200, leaseMs: 150 } as const;
+export const TIMING = { heartbeatMs: 50, electionTimeoutMs: 200, leaseMs: 150 } as const;
 
-/** One server with its disk, which outlives its node. */
-interface Member {
+/** The parts of a server that outlive its node. */
+export interface Host {
+  readonly id: NodeId;
   readonly disk: MemoryDisk;
   readonly files: MemoryFiles;
   readonly clock: StallableClock;
+}
+
+interface Member extends Host {
   readonly metrics: MemoryMetrics;
   node: RaftNode | undefined;
   machine: ListMachine;
@@ -53,9 +56,7 @@ export class Cluster {
 
   add(id: NodeId): void {
     this.members.set(id, {
-      disk: new MemoryDisk(),
-      files: new MemoryFiles(),
-      clock: new StallableClock(this.clock),
+      ...createHost(id, this.clock),
       metrics: new MemoryMetrics(),
       node: undefined,
       machine: new ListMachine(),
@@ -67,20 +68,14 @@ export class Cluster {
     const member = this.member(id);
     member.machine = new ListMachine();
     prepare(member.machine);
-    const node = new RaftNode(
-      { id, ...TIMING, ...DEFAULT_LIMITS, ...DEFAULT_NODE_LIMITS, ...this.#options },
-      {
-        log: new DiskLogStore(member.disk),
-        snapshots: new FileSnapshotStore(member.files, this.logger),
-        transport: this.network.transportOf(id),
-        machine: member.machine,
-        clock: member.clock,
-        random: seededRandom(this.#seed++),
-        logger: this.logger,
-        metrics: member.metrics,
-        onFailure: (error) => member.failures.push(error),
-      },
-    );
+    const node = createNode(member, this.#options, {
+      transport: this.network.transportOf(id),
+      machine: member.machine,
+      random: seededRandom(this.#seed++),
+      logger: this.logger,
+      metrics: member.metrics,
+      onFailure: (error) => member.failures.push(error),
+    });
     await node.start();
     member.node = node;
     return node;
@@ -149,5 +144,47 @@ export class Cluster {
     const wanted = JSON.stringify(commands);
     const up = [...this.members.values()].filter(({ node }) => node !== undefined);
     await this.until(() => up.every(({ machine }) => JSON.stringify(machine.commands) === wanted), `all have ${wanted.slice(0, 200)}`);
+  }
+}
+
+export function createHost(id: NodeId, clock: Clock): Host {
+  return { id, disk: new MemoryDisk(), files: new MemoryFiles(), clock: new StallableClock(clock) };
+}
+
+export function createNode(host: Host, options: Partial<NodeOptions>, deps: Omit<NodeDeps, 'log' | 'snapshots' | 'clock'>): RaftNode {
+  return new RaftNode(
+    { id: host.id, ...TIMING, ...DEFAULT_LIMITS, ...DEFAULT_NODE_LIMITS, ...options },
+    { ...deps, log: new DiskLogStore(host.disk), snapshots: new FileSnapshotStore(host.files, deps.logger), clock: host.clock },
+  );
+}
+
+/** One process's view of a shared clock. While the process stalls, its timers wait. */
+export class StallableClock implements Clock {
+  readonly #clock: Clock;
+  #stalledUntilMs = -Infinity;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  stall(forMs: number): void {
+    this.#stalledUntilMs = this.monotonic() + forMs;
+  }
+
+  now(): number {
+    return this.#clock.now();
+  }
+
+  monotonic(): number {
+    return this.#clock.monotonic();
+  }
+
+  setTimer(delayMs: number, callback: () => void): Timer {
+    let timer = this.#clock.setTimer(delayMs, () => {
+      const leftMs = this.#stalledUntilMs - this.monotonic();
+      if (leftMs > 0) timer = this.#clock.setTimer(leftMs, callback);
+      else callback();
+    });
+    return { cancel: () => timer.cancel() };
   }
 }

@@ -1,20 +1,13 @@
-import { type Random, randomInteger, seededRandom, silentMetrics, toError } from '@lictor/base';
+import { type Random, randomInteger, randomItem, seededRandom, silentMetrics, toError } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
-import type { NodeId } from '../../core/entry.ts';
-import { RaftError } from '../../core/errors.ts';
 import { EMPTY_MEMBERSHIP } from '../../core/membership.ts';
 import type { Message } from '../../core/message.ts';
-import { DEFAULT_LIMITS } from '../../core/options.ts';
 import { decodeLogState } from '../../storage/log-record.ts';
 import { DiskLogStore } from '../../storage/log-store.ts';
-import { FileSnapshotStore } from '../../storage/snapshot-store.ts';
-import { MemoryDisk } from '../../storage/testing/memory-disk.ts';
-import { MemoryFiles } from '../../storage/testing/memory-files.ts';
 import { RaftNode } from '../node.ts';
-import { DEFAULT_NODE_LIMITS } from '../options.ts';
+import { createHost, createNode, TIMING } from './cluster.ts';
 import { MemoryNetwork } from './memory-network.ts';
-import { StallableClock } from './stallable-clock.ts';
-import { injectFault } from './storm-faults.ts';
+import { type FaultTarget, ignoreRefusal, injectFault, type StormMember } from './storm-faults.ts';
 import { History, StormMachine } from './storm-machine.ts';
 import { StormObserver } from './storm-observer.ts';
 
@@ -27,24 +20,9 @@ export interface StormResult {
   readonly refusedStarts: number;
 }
 
-export interface StormMember {
-  readonly id: NodeId;
-  readonly disk: MemoryDisk;
-  readonly files: MemoryFiles;
-  readonly clock: StallableClock;
-  machine: StormMachine;
-  node: RaftNode | undefined;
-  /** Whether the server's disk has refused a write, so that the server may stop for good. */
-  mayFail: boolean;
-}
-
 const IDS = ['a', 'b', 'c'];
 const ROUNDS = 40;
-const TIMING = { heartbeatMs: 50, electionTimeoutMs: 200, leaseMs: 150 } as const;
 const OPTIONS = {
-  ...TIMING,
-  ...DEFAULT_LIMITS,
-  ...DEFAULT_NODE_LIMITS,
   maxAppendBytes: 256,
   snapshotEntries: 12,
   snapshotIntervalMs: 0,
@@ -57,7 +35,7 @@ const OPTIONS = {
  * Runs three whole servers in virtual time from one seed. Messages are lost, duplicated, delayed and reordered, servers are killed, and
  * disks are slow, full or broken, lose unsynced writes, and flip bits. Then all faults end, and every promise must have been kept.
  */
-export class Storm {
+export class Storm implements FaultTarget {
   readonly clock = new FakeClock();
   readonly network = new MemoryNetwork();
   readonly random: Random;
@@ -74,12 +52,9 @@ export class Storm {
 
   constructor(seed: number) {
     this.random = seededRandom(seed);
-    this.#networkFaults = { lossRate: this.random.float() * 0.15, delayMs: [2, 20, 80][randomInteger(this.random, 3)] ?? 2 };
+    this.#networkFaults = { lossRate: this.random.float() * 0.15, delayMs: randomItem(this.random, [2, 20, 80]) };
     this.members = IDS.map((id) => ({
-      id,
-      disk: new MemoryDisk(),
-      files: new MemoryFiles(),
-      clock: new StallableClock(this.clock),
+      ...createHost(id, this.clock),
       machine: new StormMachine(id, this.#history),
       node: undefined,
       mayFail: false,
@@ -112,33 +87,21 @@ export class Storm {
     return leaders.sort((a, b) => (b.node?.status().term ?? 0) - (a.node?.status().term ?? 0))[0];
   }
 
-  pick(): StormMember {
-    const member = this.members[randomInteger(this.random, this.members.length)];
-    if (member === undefined) throw new Error('no server');
-    return member;
-  }
-
   /** @throws RaftError `corrupt` */
   async start(member: StormMember): Promise<void> {
     member.machine = new StormMachine(member.id, this.#history);
     member.disk.failure = undefined;
     member.mayFail = false;
-    const node = new RaftNode(
-      { id: member.id, ...OPTIONS },
-      {
-        log: new DiskLogStore(member.disk),
-        snapshots: new FileSnapshotStore(member.files, this.#logger),
-        transport: this.network.transportOf(member.id),
-        machine: member.machine,
-        clock: member.clock,
-        random: this.random,
-        logger: this.#logger,
-        metrics: silentMetrics,
-        onFailure: (error) => {
-          if (member.node === node && !member.mayFail) this.#violation ??= new Error(`${member.id} has failed`, { cause: error });
-        },
+    const node = createNode(member, OPTIONS, {
+      transport: this.network.transportOf(member.id),
+      machine: member.machine,
+      random: this.random,
+      logger: this.#logger,
+      metrics: silentMetrics,
+      onFailure: (error) => {
+        if (member.node === node && !member.mayFail) this.#violation ??= new Error(`${member.id} has failed`, { cause: error });
       },
-    );
+    });
     member.node = node;
     const started = node.start().catch((thrown: unknown) => {
       member.node = undefined;
@@ -156,7 +119,6 @@ export class Storm {
     if (node === undefined) return;
     member.node = undefined;
     this.restarts++;
-    member.disk.gate = undefined;
     member.disk.crash(() => this.random.float() < 0.5);
     member.files.crash(() => this.random.float());
     await this.#during(node.stop());
@@ -217,7 +179,6 @@ export class Storm {
     this.#isFaulty = false;
     this.network.heal();
     for (const member of this.members) {
-      member.disk.gate = undefined;
       member.disk.latency = undefined;
       member.files.failure = undefined;
       member.machine.latency = undefined;
@@ -232,9 +193,7 @@ export class Storm {
     const { leader } = this;
     if (leader?.node === undefined) throw new Error(`no leader ${10 * TIMING.electionTimeoutMs} ms after healing`);
     const allVoters = this.members.map(({ id }) => ({ id, to: 'voter' as const }));
-    const changed = leader.node.changeMembership(allVoters).catch((thrown: unknown) => {
-      if (!(thrown instanceof RaftError)) throw thrown;
-    });
+    const changed = leader.node.changeMembership(allVoters).catch(ignoreRefusal);
     await this.clock.advance(2000);
     await changed;
     this.#watch(this.#observer.proposed('last', leader.node.propose(Buffer.from('last'))));

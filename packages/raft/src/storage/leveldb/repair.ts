@@ -1,10 +1,19 @@
 import { open, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Steps } from '@lictor/base';
 import { SliceQueue, systemClock } from '@lictor/base/system';
 import { ADVICE, RaftError } from '../../core/errors.ts';
-import { syncFolder } from '../system-files.ts';
+import { syncFolder, textOf } from '../system-files.ts';
+import { endOfChecksummed } from './crc32c.ts';
 import { examineLogFile, type LogEnd } from './log-file.ts';
 import { readManifest } from './manifest.ts';
+
+/**
+ * The format of LevelDB's tables (https://github.com/google/leveldb, table_format): blocks that each end in their checksum, and a footer that
+ * ends in a magic number.
+ */
+const FOOTER_BYTES = 48;
+const MAGIC = 0xdb4775248b80fb57n;
 
 /** A write that a crash had cut off and that was removed. */
 export interface TornWrite {
@@ -77,17 +86,31 @@ async function writeCurrent(folder: string, manifest: string): Promise<void> {
   await syncFolder(folder);
 }
 
-async function textOf(path: string): Promise<string> {
-  return await readFile(path, 'utf8').catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
-    throw error;
-  });
-}
-
 function byNumber(one: string, other: string): number {
   return Number(numberOf(one) - numberOf(other));
 }
 
 function numberOf(name: string): bigint {
   return BigInt(/\d+/.exec(name)?.[0] ?? 0);
+}
+
+/** Returns the path of the first damaged table. LevelDB does not say from which file it has read a bad block. */
+export async function findDamagedTable(folder: string): Promise<string | undefined> {
+  for (const name of (await readdir(folder)).filter((each) => /^\d+\.(ldb|sst)$/.test(each)).sort()) {
+    const path = join(folder, name);
+    if (!(await new SliceQueue(systemClock).runNow(isWhole(await readFile(path))))) return path;
+  }
+  return undefined;
+}
+
+/** Finds the end of each block by its checksum, because the index of the blocks may be the damaged part. */
+function* isWhole(bytes: Buffer): Steps<boolean> {
+  if (bytes.length < FOOTER_BYTES || bytes.readBigUInt64LE(bytes.length - 8) !== MAGIC) return false;
+  const blocks = bytes.subarray(0, -FOOTER_BYTES);
+  let position: number | undefined = 0;
+  while (position !== undefined && position < blocks.length) {
+    position = endOfChecksummed(blocks, position);
+    yield;
+  }
+  return position !== undefined;
 }

@@ -1,4 +1,4 @@
-import type { LogDisk, RecordBatch, StoredRecord } from '../log-disk.ts';
+import type { LogDisk, RecordBatch, StoredRecord } from '../ports.ts';
 
 interface PendingWrite {
   readonly batch: RecordBatch;

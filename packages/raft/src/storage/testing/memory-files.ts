@@ -1,4 +1,4 @@
-import type { SnapshotFile, SnapshotFiles } from '../snapshot-files.ts';
+import type { SnapshotFile, SnapshotFiles } from '../ports.ts';
 
 /** A folder in memory that outlives its users, can be full, and loses unsynced data in a crash. */
 export class MemoryFiles implements SnapshotFiles {

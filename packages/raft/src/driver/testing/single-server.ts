@@ -1,4 +1,4 @@
-// Runs a single server on a real disk until it is killed: `node victim.ts <folder>`. It proposes 1, 2, 3... and prints each acknowledged
+// Runs a single server on a real disk until it is killed: `node single-server.ts <folder>`. It proposes 1, 2, 3... and prints each acknowledged
 // number.
 import { join } from 'node:path';
 import { silentLogger, silentMetrics } from '@lictor/base';

@@ -1,7 +1,10 @@
+import type { NodeId } from '../core/entry.ts';
+import { isVoter } from '../core/membership.ts';
+import type { Raft } from '../core/raft.ts';
 import type { NodeOptions } from './options.ts';
 
 /** `hand-over`: transfer leadership to the best follower. `step-down`: give it up without a successor. */
-export type StallVerdict = 'lead' | 'hand-over' | 'step-down';
+export type StallAction = 'lead' | 'hand-over' | 'step-down';
 
 export interface StallSample {
   readonly nowMs: number;
@@ -20,7 +23,7 @@ export interface StallSample {
  * 3. A stalled event loop is noticed only when it runs again. Its cause (garbage collection, a debugger, lack of memory) often returns
  *    soon, so leadership is offered to another server. If none accepts, this leader stays unless it stalls again.
  */
-export class StallWatch {
+export class StallDetector {
   readonly #options: NodeOptions;
   #expectedMs: number | undefined;
   /**
@@ -36,7 +39,7 @@ export class StallWatch {
   }
 
   /** Call this at every tick. `nextMs`: when the next tick is due. */
-  tick({ nowMs, writingSinceMs, isLeader }: StallSample, nextMs: number): StallVerdict {
+  tick({ nowMs, writingSinceMs, isLeader }: StallSample, nextMs: number): StallAction {
     const { electionTimeoutMs, heartbeatMs } = this.#options;
     const lateMs = nowMs - (this.#expectedMs ?? nowMs);
     this.#expectedMs = nextMs;
@@ -59,4 +62,13 @@ export class StallWatch {
     this.#handedOverMs = nowMs;
     return 'hand-over';
   }
+}
+
+/** Returns the other voter whose log is the most complete. */
+export function transferTarget(raft: Raft, id: NodeId): NodeId | undefined {
+  let best: { readonly peer: NodeId; readonly match: number } | undefined;
+  for (const [peer, { match }] of raft.progress) {
+    if (peer !== id && isVoter(raft.membership, peer) && match > (best?.match ?? -1)) best = { peer, match };
+  }
+  return best?.peer;
 }

@@ -1,8 +1,7 @@
 import { connect } from 'node:http2';
 import type * as grpc from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
-import { EXCHANGE } from './protocol.ts';
-import { widenReceiveWindow } from './receive-window.ts';
+import { EXCHANGE, widenReceiveWindow } from './protocol.ts';
 import { listening } from './testing/listening.ts';
 
 it('a sender may have 4 MiB on its way, in the stream and in the connection', async () => {
