@@ -1,5 +1,5 @@
 // A release has exported these names, so they go on working. New code does not use them.
 export type {
   /** @deprecated Renamed to `PoolDeps`. */
-  PoolPorts,
-} from './driver/index.ts';
+  PoolDeps as PoolPorts,
+} from './driver/options.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { LAN_PROFILE, LOCAL_PROFILE, type PoolProfile, WAN_PROFILE } from './driver/index.ts';
+import { LAN_PROFILE, LOCAL_PROFILE, type PoolProfile, WAN_PROFILE } from './driver/options.ts';
 import * as limits from './wire/limits.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');

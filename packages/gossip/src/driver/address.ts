@@ -1,6 +1,7 @@
-import { isIPv4, isIPv6 } from 'node:net';
+import { BlockList, isIP, isIPv4, isIPv6 } from 'node:net';
 import type { HostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
+import type { Address } from '../swim/index.ts';
 
 /**
  * Accepts `host`, `host:port`, `[v6]`, `[v6]:port`, or a bare IPv6 address.
@@ -19,4 +20,35 @@ export function parseAddress(text: string, defaultPort: number): HostPort {
 /** Converts an IPv4 address that a dual-stack socket reports in IPv6 form. */
 export function plainIp(ip: string): string {
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(ip)?.[1] ?? ip;
+}
+
+/** The networks from which messages are accepted; undefined accepts all. */
+export class AllowList {
+  readonly #networks: BlockList | undefined;
+
+  /** @throws GossipError `invalid` */
+  constructor(cidrs: readonly string[] | undefined) {
+    if (cidrs === undefined) return;
+    this.#networks = new BlockList();
+    for (const cidr of cidrs) addTo(this.#networks, cidr);
+  }
+
+  allows(ip: string): boolean {
+    if (this.#networks === undefined) return true;
+    const plain = plainIp(ip);
+    const family = isIP(plain);
+    return family !== 0 && this.#networks.check(plain, family === 6 ? 'ipv6' : 'ipv4');
+  }
+
+  allowsAddress(address: Address): boolean {
+    return this.#networks === undefined || this.allows(parseAddress(address, 1).host);
+  }
+}
+
+function addTo(networks: BlockList, cidr: string): void {
+  const [ip = '', bits = ''] = cidr.split('/');
+  const family = isIP(ip);
+  const max = family === 6 ? 128 : 32;
+  if (family === 0 || !/^\d{1,3}$/.test(bits) || Number(bits) > max) throw new GossipError('invalid', `invalid CIDR: ${cidr}`);
+  networks.addSubnet(ip, Number(bits), family === 6 ? 'ipv6' : 'ipv4');
 }

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
 import { GossipError, malformed } from '../errors.ts';
-import type { Envelope } from '../keyring/index.ts';
+import type { Envelope } from '../keyring/envelope.ts';
 import type { Message, StreamMessage } from '../swim/index.ts';
 import { decodePacket, decodeStreamMessage, encodePacket, encodeStreamMessage, MAX_STREAM_BYTES } from '../wire/index.ts';
 

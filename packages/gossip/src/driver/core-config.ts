@@ -3,8 +3,7 @@ import { GossipError } from '../errors.ts';
 import type { SerfDeps, SerfOptions } from '../serf/index.ts';
 import { type Address, type AliveMessage, PROTOCOL_VERSIONS } from '../swim/index.ts';
 import { isAddress, PACKET_HEAD_BYTES, sizeOfPart } from '../wire/index.ts';
-import { parseAddress } from './address.ts';
-import type { AllowList } from './allow-list.ts';
+import { type AllowList, parseAddress } from './address.ts';
 import type { PoolOptions } from './options.ts';
 
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];

@@ -1,11 +1,11 @@
 import { type BucketRate, type Timer, TokenBucket } from '@lictor/base';
 import { GossipError } from '../errors.ts';
-import { Envelope, type Keyring } from '../keyring/index.ts';
+import { Envelope } from '../keyring/envelope.ts';
+import type { Keyring } from '../keyring/keyring.ts';
 import { Serf, type SerfEvent } from '../serf/index.ts';
 import type { Address, StreamMessage, StreamRequest } from '../swim/index.ts';
 import { isAddress } from '../wire/index.ts';
-import { parseAddress } from './address.ts';
-import { AllowList } from './allow-list.ts';
+import { AllowList, parseAddress } from './address.ts';
 import { PoolCodec } from './codec.ts';
 import { coreDeps, coreOptions } from './core-config.ts';
 import type { PoolDeps, PoolOptions } from './options.ts';
@@ -39,7 +39,7 @@ export class Engine {
   #isStopped = false;
   #exchange = 0;
   #packets = 0;
-  #alarm: { readonly atMs: number; readonly timer: Timer } | undefined;
+  #nextTick: { readonly atMs: number; readonly timer: Timer } | undefined;
 
   constructor(options: PoolOptions, deps: PoolDeps, keyring: Keyring, onEvent: (event: SerfEvent) => void) {
     this.#options = options;
@@ -84,12 +84,12 @@ export class Engine {
       await this.stop();
       throw error;
     }
-    this.#settle();
+    this.#applyEffects();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#alarm?.timer.cancel();
+    this.#nextTick?.timer.cancel();
     for (const { reject } of this.#joins.values()) reject(new GossipError('stopped', 'gossip has stopped'));
     this.#joins.clear();
     await this.#deps.transport.stop();
@@ -99,7 +99,7 @@ export class Engine {
   run<T>(act: (serf: Serf, nowMs: number) => T): T {
     if (this.#isStopped) throw new GossipError('stopped', 'gossip has stopped');
     const result = act(this.serf, this.#deps.clock.monotonic());
-    this.#settle();
+    this.#applyEffects();
     return result;
   }
 
@@ -156,7 +156,7 @@ export class Engine {
     this.#deps.logger.debug('dropped an invalid message', { from, reason: error.message });
   }
 
-  #settle(): void {
+  #applyEffects(): void {
     const { datagrams, streams, replies, notices, serf: events } = this.serf.takeEffects();
     for (const { to, messages } of datagrams) {
       this.metrics.sent(messages);
@@ -165,7 +165,7 @@ export class Engine {
     for (const { exchange, message } of replies) this.#replies.get(exchange)?.(message);
     for (const stream of streams) void this.#exchangeWith(stream);
     for (const notice of notices) this.metrics.notice(notice);
-    this.#setAlarm();
+    this.#scheduleTick();
     this.#events.push(...events);
     this.#deliver();
   }
@@ -213,25 +213,25 @@ export class Engine {
     }
   }
 
-  #setAlarm(): void {
+  #scheduleTick(): void {
     const { dueMs } = this.serf;
-    if (this.#isStopped || this.#alarm?.atMs === dueMs) return;
-    this.#alarm?.timer.cancel();
-    this.#alarm = undefined;
+    if (this.#isStopped || this.#nextTick?.atMs === dueMs) return;
+    this.#nextTick?.timer.cancel();
+    this.#nextTick = undefined;
     if (dueMs === Infinity) return;
     const delayMs = Math.max(0, dueMs - this.#deps.clock.monotonic());
-    this.#alarm = { atMs: dueMs, timer: this.#deps.clock.setTimer(delayMs, () => this.#onAlarm(dueMs, MAX_LATE_TURNS)) };
+    this.#nextTick = { atMs: dueMs, timer: this.#deps.clock.setTimer(delayMs, () => this.#onTimer(dueMs, MAX_LATE_TURNS)) };
   }
 
-  #onAlarm(atMs: number, turns: number, packets = -1): void {
+  #onTimer(atMs: number, turns: number, packets = -1): void {
     if (!this.isRunning) return;
     const lateMs = this.#deps.clock.monotonic() - atMs;
     if (lateMs > LATE_MS && turns > 0 && packets !== this.#packets) {
       const seen = this.#packets;
-      this.#alarm = { atMs, timer: this.#deps.clock.setTimer(0, () => this.#onAlarm(atMs, turns - 1, seen)) };
+      this.#nextTick = { atMs, timer: this.#deps.clock.setTimer(0, () => this.#onTimer(atMs, turns - 1, seen)) };
       return;
     }
-    this.#alarm = undefined;
+    this.#nextTick = undefined;
     const startedMs = this.#deps.clock.monotonic();
     this.run((serf, nowMs) => serf.tick(nowMs));
     const nowMs = this.#deps.clock.monotonic();

@@ -1,6 +1,6 @@
 import { Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Keyring } from '../keyring/index.ts';
+import { Keyring } from '../keyring/keyring.ts';
 import type { SerfQuery } from '../serf/index.ts';
 import type { QueryResponse } from '../types.ts';
 import { KeyManager } from './key-manager.ts';

@@ -1,11 +1,11 @@
+import { maybeParseJson } from '@lictor/base';
 import { Secret } from '@lictor/protocol/internal';
-import { decodeKey, type Keyring } from '../keyring/index.ts';
+import { decodeKey, type Keyring } from '../keyring/keyring.ts';
 import { INTERNAL_QUERY_PREFIX, type SerfQuery } from '../serf/index.ts';
 import type { QueryResponse } from '../types.ts';
 import type { PendingQueries } from './pending-queries.ts';
 
-const OPERATIONS = ['list', 'install', 'use', 'remove'] as const;
-type Operation = (typeof OPERATIONS)[number];
+type Operation = 'list' | 'install' | 'use' | 'remove';
 const PREFIX = `${INTERNAL_QUERY_PREFIX}keys_`;
 
 /** The answers of the pool to a change or a list of keys. */
@@ -38,8 +38,8 @@ export interface KeyManagerDeps {
   /** Returns the names of the living members, including this one. */
   readonly alive: () => readonly string[];
   readonly onChanged: ((keys: readonly Secret[]) => void) | undefined;
-  /** Whether outgoing messages are encrypted when there are keys; true by default. */
-  readonly encryptsOutgoing?: boolean;
+  /** Whether outgoing messages are encrypted when there are keys. */
+  readonly encryptsOutgoing: boolean;
 }
 
 /** The number of silent members that one repeated query names. No more names of 128 bytes fit into a query of 1024 bytes. */
@@ -55,18 +55,12 @@ const NOT_ENCRYPTED = 'keys are not sent in plain text: this member does not enc
 export class KeyManager {
   readonly #ring: Keyring;
   readonly #queries: Pick<PendingQueries, 'ask'>;
-  readonly #name: () => string;
-  readonly #alive: () => readonly string[];
-  readonly #onChanged: ((keys: readonly Secret[]) => void) | undefined;
-  readonly #encryptsOutgoing: boolean;
+  readonly #deps: KeyManagerDeps;
 
-  constructor(ring: Keyring, queries: Pick<PendingQueries, 'ask'>, { name, alive, onChanged, encryptsOutgoing = true }: KeyManagerDeps) {
+  constructor(ring: Keyring, queries: Pick<PendingQueries, 'ask'>, deps: KeyManagerDeps) {
     this.#ring = ring;
     this.#queries = queries;
-    this.#name = name;
-    this.#alive = alive;
-    this.#onChanged = onChanged;
-    this.#encryptsOutgoing = encryptsOutgoing;
+    this.#deps = deps;
   }
 
   get isEncrypted(): boolean {
@@ -108,7 +102,7 @@ export class KeyManager {
     this.#ring.install(key);
     this.#ring.use(key);
     for (const other of this.#ring.keys().slice(1)) this.#ring.remove(other);
-    this.#onChanged?.(this.#ring.keys());
+    this.#deps.onChanged?.(this.#ring.keys());
   }
 
   handles(name: string): boolean {
@@ -122,7 +116,7 @@ export class KeyManager {
 
   #perform(operation: string, payload: Uint8Array): Answer {
     if (!this.isEncrypted) return { error: operation === 'list' ? NO_KEYS : NO_KEYRING };
-    if (operation === 'list' && !this.#encryptsOutgoing) return { error: NOT_ENCRYPTED };
+    if (operation === 'list' && !this.#deps.encryptsOutgoing) return { error: NOT_ENCRYPTED };
     try {
       const key = new Secret(new TextDecoder().decode(payload));
       if (operation === 'list') return { keys: this.#ring.keys().map((each) => each.reveal()) };
@@ -130,7 +124,7 @@ export class KeyManager {
       else if (operation === 'use') this.#ring.use(key);
       else if (operation === 'remove') this.#ring.remove(key);
       else return { error: `unknown key operation: ${operation}` };
-      this.#onChanged?.(this.#ring.keys());
+      this.#deps.onChanged?.(this.#ring.keys());
       return {};
     } catch (error) {
       return { error: error instanceof Error ? error.message.slice(0, 200) : 'failed' };
@@ -140,16 +134,17 @@ export class KeyManager {
   async #change(operation: Operation, key: Secret, options: KeyOptions): Promise<KeyResult> {
     decodeKey(key);
     if (!this.isEncrypted) return this.#refused(NO_KEYRING);
-    if (!this.#encryptsOutgoing) return this.#refused(NOT_ENCRYPTED);
+    if (!this.#deps.encryptsOutgoing) return this.#refused(NOT_ENCRYPTED);
     return this.#ask(operation, new TextEncoder().encode(key.reveal()), options);
   }
 
   #refused(why: string): KeyResult {
-    return { members: this.#alive().length, answered: 1, errors: new Map([[this.#name(), why]]), keys: new Map(), primaryKeys: new Map() };
+    const { alive, name } = this.#deps;
+    return { members: alive().length, answered: 1, errors: new Map([[name(), why]]), keys: new Map(), primaryKeys: new Map() };
   }
 
   async #ask(operation: Operation, payload: Uint8Array, { relays = 0 }: KeyOptions): Promise<KeyResult> {
-    const members = this.#alive();
+    const members = this.#deps.alive();
     const responses = await this.#queryTwice(members, { name: `${PREFIX}${operation}`, payload, relays });
     const errors = new Map<string, string>();
     const keys = new Map<string, number>();
@@ -172,7 +167,7 @@ export class KeyManager {
   async #queryTwice(members: readonly string[], request: SerfQuery): Promise<readonly QueryResponse[]> {
     const first = await this.#queries.ask(request, { enough: members.length });
     const heard = new Set(first.map(({ from }) => from));
-    const alive = new Set(this.#alive());
+    const alive = new Set(this.#deps.alive());
     const silent = members.filter((name) => !heard.has(name) && alive.has(name));
     if (silent.length === 0 || silent.length > MAX_QUERIED_AGAIN) return first;
     const second = await this.#queries.ask({ ...request, nodes: silent }, { enough: silent.length });
@@ -181,13 +176,8 @@ export class KeyManager {
 }
 
 function parseAnswer(bytes: Uint8Array): Answer {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
-    if (typeof value !== 'object' || value === null) return { error: 'invalid answer' };
-    const { error, keys } = value as { readonly error?: unknown; readonly keys?: unknown };
-    if (typeof error === 'string') return { error };
-    return Array.isArray(keys) ? { keys: keys.filter((key) => typeof key === 'string') } : {};
-  } catch {
-    return { error: 'invalid answer' };
-  }
+  const value = maybeParseJson(new TextDecoder().decode(bytes));
+  if (typeof value !== 'object' || value === null) return { error: 'invalid answer' };
+  if ('error' in value && typeof value.error === 'string') return { error: value.error };
+  return 'keys' in value && Array.isArray(value.keys) ? { keys: value.keys.filter((key) => typeof key === 'string') } : {};
 }

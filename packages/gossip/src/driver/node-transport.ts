@@ -1,11 +1,12 @@
 import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
-import { setMaxListeners } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
 import { joinHostPort, messageOf } from '@lictor/base';
 import { LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
+import { MAX_STREAM_BYTES } from '../wire/index.ts';
 import { parseAddress, plainIp } from './address.ts';
 import type { Transport, TransportHandlers } from './ports.ts';
 import { dial, IncomingStreams } from './streams.ts';
@@ -29,7 +30,6 @@ export interface NodeTransportOptions {
 
 const MAX_STREAMS = 128;
 const MAX_STREAMS_PER_PEER = 32;
-const MAX_STREAM_BYTES = 20 * 1024 * 1024;
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
 /** The kernel buffers this much while the event loop is busy. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
@@ -107,11 +107,11 @@ export class NodeTransport implements Transport {
     this.#streams = streams;
     const tcp = createServer({ noDelay: true }, (socket) => streams.accept(socket));
     this.#tcp = tcp;
-    await listening((done, failed) => tcp.once('error', failed).listen(listenTarget({ host, port }), LISTEN_BACKLOG, done));
+    await once(tcp.listen(listenTarget({ host, port }), LISTEN_BACKLOG), 'listening');
     const address = tcp.address();
     if (address === null || typeof address === 'string') throw new GossipError('unreachable', 'no port');
     // After the start, an error means a failed accept, which the client also notices.
-    tcp.removeAllListeners('error').on('error', () => handlers.onTrouble('stream-broken', host));
+    tcp.on('error', () => handlers.onTrouble('stream-broken', host));
     await this.#bindDatagrams(address.port, handlers);
     return address.port;
   }
@@ -120,7 +120,7 @@ export class NodeTransport implements Transport {
     const { host } = this.#options;
     const udp = createSocket({ type: isIP(host) === 6 ? 'udp6' : 'udp4', recvBufferSize: RECEIVE_BUFFER_BYTES });
     this.#udp = udp;
-    await listening((done, failed) => udp.once('error', failed).bind({ port, address: host, exclusive: true }, done));
+    await new Promise<void>((resolve, reject) => udp.once('error', reject).bind({ port, address: host, exclusive: true }, resolve));
     udp.removeAllListeners('error').on('error', () => handlers.onTrouble('send-failed', host));
     udp.on('message', (packet, { address, port: fromPort }) => {
       const ip = plainIp(address);
@@ -136,10 +136,6 @@ export class NodeTransport implements Transport {
     this.#streams?.stop();
     await Promise.all([closed(udp), closed(tcp?.listening === true ? tcp : undefined)]);
   }
-}
-
-function listening(begin: (done: () => void, failed: (error: Error) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => begin(resolve, reject));
 }
 
 function closed(closable: { close(callback: () => void): unknown } | undefined): Promise<void> {

@@ -105,9 +105,6 @@ export interface PoolDeps {
   readonly metrics: Metrics;
 }
 
-/** @deprecated Renamed to `PoolDeps`. */
-export type PoolPorts = PoolDeps;
-
 const CONTROL = /\p{Cc}/u;
 
 /** @throws GossipError `invalid`, naming the mistake */

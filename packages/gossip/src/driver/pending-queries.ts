@@ -3,10 +3,8 @@ import type { SerfEvent, SerfQuery } from '../serf/index.ts';
 import type { QueryResponse } from '../types.ts';
 import type { Engine } from './engine.ts';
 
-interface Pending {
+interface Pending extends AskOptions {
   readonly responses: QueryResponse[];
-  readonly onResponse: ((response: QueryResponse) => void) | undefined;
-  readonly onAck: ((from: string) => void) | undefined;
   /** The query ends after this many answers. */
   readonly enough: number;
   readonly done: PromiseWithResolvers<readonly QueryResponse[]>;
@@ -30,7 +28,7 @@ export class PendingQueries {
   }
 
   /** @throws GossipError as `Serf.query` */
-  ask(request: SerfQuery, { onResponse, onAck, enough = Infinity }: AskOptions = {}): Promise<readonly QueryResponse[]> {
+  ask(request: SerfQuery, options: AskOptions = {}): Promise<readonly QueryResponse[]> {
     const early: SerfEvent[] = [];
     this.#early = early;
     let id: number;
@@ -39,7 +37,7 @@ export class PendingQueries {
     } finally {
       this.#early = undefined;
     }
-    const pending: Pending = { responses: [], onResponse, onAck, enough, done: Promise.withResolvers() };
+    const pending: Pending = { ...options, responses: [], enough: options.enough ?? Infinity, done: Promise.withResolvers() };
     this.#byId.set(id, pending);
     for (const event of early) this.handle(event);
     return pending.done.promise;

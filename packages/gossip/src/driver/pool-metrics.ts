@@ -63,7 +63,7 @@ export class PoolMetrics {
   report(serf: Serf, nowMs: number): void {
     if (nowMs - this.#reportedMs < REPORT_MS) return;
     this.#reportedMs = nowMs;
-    const { health, queues, members } = serf.figures();
+    const { health, queues, members } = serf.stats();
     this.gauge('memberlist.health.score', health);
     this.sample('memberlist.queue.broadcasts', queues.members);
     this.sample('serf.queue.Intent', queues.intents);

@@ -1,12 +1,12 @@
 import { joinHostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
-import { Keyring } from '../keyring/index.ts';
+import { Keyring } from '../keyring/keyring.ts';
 import { distance, INTERNAL_QUERY_PREFIX, type SerfEvent } from '../serf/index.ts';
 import type { Coordinate, JoinResult, Member, MembershipEvent, QueryRequest, QueryResponse, UserEvent } from '../types.ts';
 import { parseAddress } from './address.ts';
 import { Engine } from './engine.ts';
 import { KeyManager } from './key-manager.ts';
-import { type PoolOptions, type PoolDeps, validateName, validateTags } from './options.ts';
+import { type PoolDeps, type PoolOptions, validateName, validateTags } from './options.ts';
 import { PendingQueries } from './pending-queries.ts';
 
 /** A query that this member may answer once, before its deadline. */
@@ -196,7 +196,7 @@ export class GossipPool {
 
   /** Statistics as the `info` command shows them. */
   stats(): Readonly<Record<string, number>> {
-    const { health, members, times, queues, coordinateResets } = this.#engine.serf.figures();
+    const { health, members, times, queues, coordinateResets } = this.#engine.serf.stats();
     return {
       members: this.members().length,
       failed: members['failed'] ?? 0,

@@ -1,7 +1,7 @@
 import type { Random } from '@lictor/base';
 import { GossipError, malformed } from '../errors.ts';
 import { MAX_LABEL_BYTES } from '../wire/limits.ts';
-import { type Keyring, nonceBytes, SEAL_BYTES } from './keyring.ts';
+import { type Keyring, NONCE_BYTES, SEAL_BYTES } from './keyring.ts';
 
 /** The version of the envelope, not of the messages inside. */
 const VERSION = 1;
@@ -54,7 +54,7 @@ export class Envelope {
   close(body: Uint8Array, isDeflated = false): Uint8Array {
     const isSealed = !this.#keyring.isEmpty && this.#options.verifyOutgoing;
     const head = this.#head((isSealed ? SEALED : 0) | (isDeflated ? DEFLATED : 0));
-    return Buffer.concat([head, isSealed ? this.#keyring.seal(body, head, this.#random.bytes(nonceBytes)) : body]);
+    return Buffer.concat([head, isSealed ? this.#keyring.seal(body, head, this.#random.bytes(NONCE_BYTES)) : body]);
   }
 
   /** The reply to a stream that could not be decrypted. */

@@ -6,7 +6,7 @@ import { GossipError } from '../errors.ts';
 const KEY_BYTES: readonly number[] = [16, 24, 32];
 /** A limit, since a message that no key fits is tried with all of them. */
 export const MAX_KEYS = 16;
-const NONCE_BYTES = 12;
+export const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 /** The number of bytes that encryption adds. */
 export const SEAL_BYTES = NONCE_BYTES + TAG_BYTES;
@@ -83,8 +83,6 @@ export class Keyring {
     return undefined;
   }
 }
-
-export const nonceBytes = NONCE_BYTES;
 
 /** Ignores line breaks, since keys often come from files. @throws GossipError `invalid` */
 export function decodeKey(key: Secret): Buffer {

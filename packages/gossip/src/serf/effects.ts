@@ -1,4 +1,4 @@
-import type { SwimEffects, SwimEvent } from '../swim/index.ts';
+import type { PendingEffects, SwimEffects } from '../swim/index.ts';
 import type { MembershipEvent, QueryResponse, UserEvent } from '../types.ts';
 
 /** A query of another member or of this one. */
@@ -30,7 +30,7 @@ export interface SerfEffects extends SwimEffects {
 }
 
 /** The current state of the core, for metrics. */
-export interface SerfFigures {
+export interface SerfStats {
   /** The local health score; 0 is healthy. */
   readonly health: number;
   /** The number of members by status. */
@@ -42,14 +42,7 @@ export interface SerfFigures {
   readonly coordinateResets: number;
 }
 
-export interface PendingSerfEffects {
-  datagrams: SwimEffects['datagrams'][number][];
-  streams: SwimEffects['streams'][number][];
-  replies: SwimEffects['replies'][number][];
-  notices: SwimEffects['notices'][number][];
-  events: SwimEvent[];
-  serf: SerfEvent[];
-}
+export type PendingSerfEffects = PendingEffects & { serf: SerfEvent[] };
 
 export function noSerfEffects(): PendingSerfEffects {
   return { datagrams: [], streams: [], replies: [], notices: [], events: [], serf: [] };

@@ -12,7 +12,7 @@ describe('statuses', () => {
   it('change from leaving to left, never to failed, when a member leaves', () => {
     const cluster = new SerfCluster({ seed: 1, nodes: 8 }).formed().do('n3', (core, nowMs) => core.leave(nowMs));
     expect(cluster.sim.until(() => cluster.statuses('n3').includes('leaving'), 2000, 10)).toBe(true);
-    expect(cluster.sim.until(() => cluster.core('n3').departure === 'gone', 15_000)).toBe(true);
+    expect(cluster.sim.until(() => cluster.core('n3').leaveStep === 'gone', 15_000)).toBe(true);
     expect(cluster.events('n3').at(-1)).toEqual({ type: 'departed' });
     cluster.sim.kill('n3');
     cluster.pass(30_000);
@@ -23,7 +23,7 @@ describe('statuses', () => {
   it('let the only member of a pool leave at once', () => {
     const cluster = new SerfCluster({ seed: 2, nodes: 1 }).do('n1', (core, nowMs) => core.leave(nowMs));
     cluster.pass(1);
-    expect(cluster.core('n1').departure).toBe('gone');
+    expect(cluster.core('n1').leaveStep).toBe('gone');
   });
 
   it('change from failed to alive when a member can be reached again', () => {

@@ -1,17 +1,24 @@
 import { GossipError } from '../errors.ts';
-import { type Address, type Message, type NodeView, type StreamMessage, Swim, type SwimEvent } from '../swim/index.ts';
+import { type Address, BroadcastQueue, type Message, type NodeView, type StreamMessage, Swim, type SwimEvent } from '../swim/index.ts';
 import type { Coordinate, Member } from '../types.ts';
-import { decodeSerfMessage, decodeSerfState, encodeSerfState } from '../wire/serf-codec.ts';
-import { Coordinates } from './coordinates.ts';
-import { Departure, type DepartureStep } from './departure.ts';
-import { noSerfEffects, type PendingSerfEffects, type SerfEffects, type SerfEvent, type SerfFigures } from './effects.ts';
+import { sizeOfPart } from '../wire/packet.ts';
+import {
+  decodeCoordinate,
+  decodeSerfMessage,
+  decodeSerfState,
+  encodeCoordinate,
+  encodeSerfMessage,
+  encodeSerfState,
+} from '../wire/serf-codec.ts';
+import type { Intent, QueryMessage, SerfMessage, UserEventMessage } from '../wire/serf-message.ts';
+import { noSerfEffects, type PendingSerfEffects, type SerfEffects, type SerfEvent, type SerfStats } from './effects.ts';
+import { GracefulLeave, type LeaveStep } from './graceful-leave.ts';
 import { LamportClock } from './lamport.ts';
-import type { Intent, SerfMessage } from '../wire/serf-message.ts';
-import type { SerfOptions, SerfDeps } from './options.ts';
+import { MemberList, memberToReconnect } from './member-list.ts';
+import type { SerfDeps, SerfOptions } from './options.ts';
 import { Queries, type SerfQuery } from './queries.ts';
-import { SerfQueues } from './queues.ts';
-import { memberToReconnect, Roster } from './roster.ts';
 import { UserEvents } from './user-events.ts';
+import { Vivaldi } from './vivaldi.ts';
 
 /** The prefix of queries that this package sends itself. Applications must not use it. */
 export const INTERNAL_QUERY_PREFIX = '_lictor_';
@@ -24,13 +31,15 @@ export class Serf {
   readonly #options: SerfOptions;
   readonly #deps: SerfDeps;
   readonly #swim: Swim;
-  readonly #roster: Roster;
+  readonly #members: MemberList;
   readonly #clock = new LamportClock();
   readonly #events: UserEvents;
   readonly #queries: Queries;
-  readonly #coordinates: Coordinates;
-  readonly #departure: Departure;
-  readonly #queues: SerfQueues;
+  readonly #vivaldi: Vivaldi;
+  /** The coordinates that other members have sent with their acks. */
+  readonly #coordinates = new Map<string, Coordinate>();
+  readonly #leave: GracefulLeave;
+  readonly #queues: Record<'intents' | 'queries' | 'events', BroadcastQueue>;
   #effects: PendingSerfEffects = noSerfEffects();
   #nowMs: number;
   #reapMs: number;
@@ -43,50 +52,52 @@ export class Serf {
     this.#reapMs = nowMs + options.reapIntervalMs;
     this.#reconnectMs = nowMs + options.reconnectIntervalMs;
     const emit = (event: SerfEvent): void => void this.#effects.serf.push(event);
-    this.#queues = new SerfQueues(options.maxQueued);
-    this.#coordinates = new Coordinates(deps.random);
-    const swimDeps = { ...deps, appState: () => this.#state(), ackPayload: () => this.#coordinates.payload() };
-    this.#swim = new Swim(options, swimDeps, nowMs, this.#queues.all);
-    this.#roster = new Roster((event) => {
+    const queue = (): BroadcastQueue => new BroadcastQueue(options.maxQueued);
+    // The queues stand in the order of their priority.
+    this.#queues = { intents: queue(), queries: queue(), events: queue() };
+    this.#vivaldi = new Vivaldi(deps.random);
+    const swimDeps = { ...deps, appState: () => this.#state(), ackPayload: () => encodeCoordinate(this.coordinate) };
+    this.#swim = new Swim(options, swimDeps, nowMs, Object.values(this.#queues));
+    this.#members = new MemberList((event) => {
       if (event.type === 'reap') this.#forget(event.member.name);
       emit({ type: 'membership', event });
     });
-    this.#roster.setSelf(this.#swim.self, 'alive', this.#clock.tick());
+    this.#members.setSelf(this.#swim.self, 'alive', this.#clock.tick());
     this.#events = new UserEvents(options, (event) => emit({ type: 'user-event', event }));
-    this.#queries = new Queries(options, deps, this.#swim, (message) => this.#queues.broadcast(message), emit);
-    this.#departure = new Departure(options.broadcastTimeoutMs, options.leavePropagateMs, {
+    this.#queries = new Queries(options, deps, this.#swim, (message) => this.#broadcast(message), emit);
+    this.#leave = new GracefulLeave(options.broadcastTimeoutMs, options.leavePropagateMs, {
       isIntentSent: () => !this.#queues.intents.has(options.name),
       isLeaveSent: () => this.#swim.isLeaveSent,
       broadcastLeave: (atMs) => {
         this.#swim.leave(atMs);
-        this.#roster.setSelf(this.#swim.self, 'left', this.#clock.time);
+        this.#members.setSelf(this.#swim.self, 'left', this.#clock.time);
       },
-      hasOtherMembers: () => this.#roster.members().some(({ name, status }) => name !== options.name && status === 'alive'),
+      hasOtherMembers: () => this.#members.members().some(({ name, status }) => name !== options.name && status === 'alive'),
     });
   }
 
   get self(): Member {
-    return this.#roster.member(this.#options.name) ?? unreachable();
+    return this.#members.member(this.#options.name) ?? unreachable();
   }
 
-  get departure(): DepartureStep {
-    return this.#departure.step;
+  get leaveStep(): LeaveStep {
+    return this.#leave.step;
   }
 
   get coordinate(): Coordinate {
-    return this.#coordinates.own;
+    return this.#vivaldi.coordinate;
   }
 
   coordinateOf(name: string): Coordinate | undefined {
-    return name === this.#options.name ? this.#coordinates.own : this.#coordinates.of(name);
+    return name === this.#options.name ? this.coordinate : this.#coordinates.get(name);
   }
 
   members(): Member[] {
-    return this.#roster.members();
+    return this.#members.members();
   }
 
   member(name: string): Member | undefined {
-    return this.#roster.member(name);
+    return this.#members.member(name);
   }
 
   /** The members as SWIM knows them, with suspicions and incarnations. */
@@ -94,20 +105,21 @@ export class Serf {
     return this.#swim.members();
   }
 
-  figures(): SerfFigures {
+  stats(): SerfStats {
+    const { intents, queries, events } = this.#queues;
     const statuses = ['alive', 'leaving', 'left', 'failed'] as const;
     return {
       health: this.#swim.health,
-      members: Object.fromEntries(statuses.map((status) => [status, this.#roster.count(status)])),
+      members: Object.fromEntries(statuses.map((status) => [status, this.#members.count(status)])),
       times: { member: this.#clock.time, event: this.#events.clock.time, query: this.#queries.clock.time },
-      queues: { members: this.#swim.queued, ...this.#queues.sizes },
-      coordinateResets: this.#coordinates.resets,
+      queues: { members: this.#swim.queued, intents: intents.size, queries: queries.size, events: events.size },
+      coordinateResets: this.#vivaldi.resets,
     };
   }
 
   get dueMs(): number {
-    const own = [this.#reapMs, this.#events.dueMs, this.#queries.dueMs, this.#departure.dueMs];
-    if (this.#roster.count('failed') > 0) own.push(this.#reconnectMs);
+    const own = [this.#reapMs, this.#events.dueMs, this.#queries.dueMs, this.#leave.dueMs];
+    if (this.#members.count('failed') > 0) own.push(this.#reconnectMs);
     return Math.min(this.#swim.dueMs, ...own);
   }
 
@@ -154,11 +166,11 @@ export class Serf {
 
   leave(nowMs: number): void {
     this.#run(nowMs, () => {
-      if (this.#departure.step !== 'present') return;
+      if (this.#leave.step !== 'present') return;
       const intent: Intent = { type: 'leave-intent', time: this.#clock.tick(), node: this.#options.name, prune: false };
-      this.#roster.setSelf(this.#swim.self, 'leaving', intent.time);
-      this.#queues.broadcast(intent);
-      this.#departure.begin(this.#nowMs);
+      this.#members.setSelf(this.#swim.self, 'leaving', intent.time);
+      this.#broadcast(intent);
+      this.#leave.begin(this.#nowMs);
     });
   }
 
@@ -170,7 +182,7 @@ export class Serf {
   setTags(tags: Readonly<Record<string, string>>, nowMs: number): void {
     this.#run(nowMs, () => {
       this.#swim.setTags(tags, this.#nowMs);
-      this.#roster.setSelf(this.#swim.self, this.self.status, this.#clock.time);
+      this.#members.setSelf(this.#swim.self, this.self.status, this.#clock.time);
       this.#effects.serf.push({ type: 'membership', event: { type: 'update', member: this.self } });
     });
   }
@@ -207,7 +219,7 @@ export class Serf {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     const result = act();
     this.#processSwimEffects();
-    if (this.#departure.advance(this.#nowMs)) this.#effects.serf.push({ type: 'departed' });
+    if (this.#leave.advance(this.#nowMs)) this.#effects.serf.push({ type: 'departed' });
     this.#processSwimEffects();
     return result;
   }
@@ -228,19 +240,19 @@ export class Serf {
     switch (event.type) {
       case 'join':
         this.#effects.events.push(event);
-        return this.#roster.joined(event.node);
+        return this.#members.joined(event.node);
       case 'update':
         this.#effects.events.push(event);
-        return this.#roster.updated(event.node);
+        return this.#members.updated(event.node);
       case 'leave':
       case 'failed':
         this.#effects.events.push(event);
-        return this.#roster.gone(event.node, event.type === 'leave', this.#nowMs);
+        return this.#members.gone(event.node, event.type === 'leave', this.#nowMs);
       case 'conflict':
         this.#effects.events.push(event);
         return this.#conflict(event);
       case 'rtt':
-        return this.#coordinates.measured(event.node.name, event.rttMs, event.payload);
+        return this.#updateCoordinate(event.node.name, event.rttMs, event.payload);
       case 'app':
         return this.#decoded(() => {
           const message = decodeSerfMessage(event.payload);
@@ -267,7 +279,7 @@ export class Serf {
       case 'leave-intent':
         return this.#handleIntent(message);
       case 'user-event':
-        if (this.#events.take(message, this.#nowMs)) this.#queues.broadcast(message);
+        if (this.#events.take(message, this.#nowMs)) this.#broadcast(message);
         return;
       case 'query':
         return this.#queries.receive(message, this.#nowMs);
@@ -281,22 +293,31 @@ export class Serf {
   #handleIntent(intent: Intent): void {
     this.#clock.witness(intent.time);
     if (intent.node === this.#options.name) return this.#handleOwnIntent(intent);
-    if (this.#roster.intent(intent, this.#nowMs)) this.#queues.broadcast(intent);
+    if (this.#members.intent(intent, this.#nowMs)) this.#broadcast(intent);
   }
 
   /**
    * A member remembers an earlier run of this one, or an operator has forced it to leave by mistake. Announce that this member is present.
    */
   #handleOwnIntent({ type, time }: Intent): void {
-    const ownTime = this.#roster.statusTimeOf(this.#options.name);
+    const ownTime = this.#members.statusTimeOf(this.#options.name);
     if (type === 'leave-intent' ? time >= ownTime : time > ownTime) this.#broadcastJoin();
   }
 
   #broadcastJoin(): void {
-    if (this.#departure.step !== 'present') return;
+    if (this.#leave.step !== 'present') return;
     const time = this.#clock.tick();
-    this.#roster.setSelf(this.#swim.self, 'alive', time);
-    this.#queues.broadcast({ type: 'join-intent', time, node: this.#options.name });
+    this.#members.setSelf(this.#swim.self, 'alive', time);
+    this.#broadcast({ type: 'join-intent', time, node: this.#options.name });
+  }
+
+  /** A newer intent about a member replaces the older one. */
+  #broadcast(message: Intent | QueryMessage | UserEventMessage): void {
+    const app: Message = { type: 'app', payload: encodeSerfMessage(message) };
+    const bytes = sizeOfPart(app);
+    if (message.type === 'query') this.#queues.queries.push(app, bytes);
+    else if (message.type === 'user-event') this.#queues.events.push(app, bytes);
+    else this.#queues.intents.push(app, bytes, message.node);
   }
 
   #state(): Uint8Array {
@@ -304,8 +325,8 @@ export class Serf {
       memberTime: this.#clock.time,
       eventTime: this.#events.clock.time,
       queryTime: this.#queries.clock.time,
-      statusTimes: this.#roster.statusTimes(),
-      left: [...this.#roster.withStatus('left'), ...this.#roster.withStatus('leaving')].map(({ name }) => name),
+      statusTimes: this.#members.statusTimes(),
+      left: [...this.#members.withStatus('left'), ...this.#members.withStatus('leaving')].map(({ name }) => name),
       events: this.#events.recent(),
     });
   }
@@ -325,24 +346,30 @@ export class Serf {
 
   #reap(): void {
     this.#reapMs = this.#nowMs + this.#options.reapIntervalMs;
-    this.#roster.reap(this.#nowMs, this.#options);
+    this.#members.reap(this.#nowMs, this.#options);
   }
 
   #reconnect(): void {
     this.#reconnectMs = this.#nowMs + this.#options.reconnectIntervalMs;
-    if (this.#departure.step !== 'present') return;
-    const address = memberToReconnect(this.#roster, this.#deps.random);
+    if (this.#leave.step !== 'present') return;
+    const address = memberToReconnect(this.#members, this.#deps.random);
     if (address !== undefined) this.#swim.join(address, this.#nowMs);
+  }
+
+  #updateCoordinate(name: string, rttMs: number, payload: Uint8Array): void {
+    const other = payload.length === 0 ? undefined : decodeCoordinate(payload);
+    if (other !== undefined && this.#vivaldi.update(name, other, rttMs / 1000)) this.#coordinates.set(name, other);
   }
 
   #forget(name: string): void {
     this.#swim.forget(name);
-    this.#coordinates.forget(name);
+    this.#coordinates.delete(name);
+    this.#vivaldi.forget(name);
   }
 
   #conflict(event: Extract<SwimEvent, { type: 'conflict' }>): void {
     const { known, claim, what } = event;
-    const member = this.#roster.member(known.name);
+    const member = this.#members.member(known.name);
     if (member === undefined) return;
     this.#effects.serf.push({ type: 'membership', event: { type: 'conflict', known: member, claimedBy: claim.address, what } });
     if (what === 'name') this.#queries.resolveNameConflict(known, this.#nowMs);

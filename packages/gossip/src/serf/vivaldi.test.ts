@@ -3,8 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SerfCluster } from '../testing/serf-cluster.ts';
 import type { Coordinate } from '../types.ts';
-import { distance, isPlausible, MAX_ERROR, MIN_HEIGHT, ORIGIN } from './coordinate.ts';
-import { Vivaldi } from './vivaldi.ts';
+import { distance, isPlausible, MAX_ERROR, MIN_HEIGHT, ORIGIN, Vivaldi } from './vivaldi.ts';
 
 /** Simulates members on a plane, with delays of milliseconds, each behind its own access link. */
 function simulate(rounds: number, noise: number): { readonly errors: number[]; readonly places: readonly Vivaldi[] } {

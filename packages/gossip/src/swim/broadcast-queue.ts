@@ -81,11 +81,7 @@ export class BroadcastQueue {
   }
 
   #dropMostSent(): void {
-    for (const round of this.#rounds.toReversed()) {
-      for (const item of round) {
-        this.#remove(item);
-        return;
-      }
-    }
+    const [item] = this.#rounds.findLast(({ size }) => size > 0) ?? [];
+    if (item !== undefined) this.#remove(item);
   }
 }

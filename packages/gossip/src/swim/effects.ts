@@ -1,14 +1,8 @@
-import type { Address, AliveMessage, Message, NodeState, StreamMessage, Versions } from './message.ts';
+import type { Address, AliveMessage, MemberRecord, Message, StreamMessage } from './message.ts';
 
 /** A member as SWIM knows it. */
-export interface NodeView {
+export interface NodeView extends Omit<MemberRecord, 'node'> {
   readonly name: string;
-  readonly id: string;
-  readonly address: Address;
-  readonly tags: Readonly<Record<string, string>>;
-  readonly versions: Versions;
-  readonly incarnation: number;
-  readonly state: NodeState;
 }
 
 export interface Datagram {
@@ -59,13 +53,8 @@ export interface SwimEffects {
   readonly notices: readonly Notice[];
 }
 
-export interface PendingEffects {
-  datagrams: Datagram[];
-  streams: StreamRequest[];
-  replies: StreamReply[];
-  events: SwimEvent[];
-  notices: Notice[];
-}
+/** Effects while the core collects them. */
+export type PendingEffects = { [Kind in keyof SwimEffects]: SwimEffects[Kind][number][] };
 
 export function noEffects(): PendingEffects {
   return { datagrams: [], streams: [], replies: [], events: [], notices: [] };

@@ -1,4 +1,4 @@
-import type { NodeView } from './effects.ts';
+import { sameFields } from '@lictor/base';
 import { isLive, type MemberTable, type Node } from './member-table.ts';
 import type { AliveMessage, MemberRecord } from './message.ts';
 
@@ -16,18 +16,8 @@ export function mayReplace(known: Node, alive: AliveMessage, nowMs: number, recl
 
 export function hasSameContent(one: Content, other: Content): boolean {
   return (
-    one.id === other.id &&
-    one.address === other.address &&
-    one.versions.min === other.versions.min &&
-    one.versions.max === other.versions.max &&
-    one.versions.current === other.versions.current &&
-    hasSameTags(one.tags, other.tags)
+    one.id === other.id && one.address === other.address && sameFields(one.versions, other.versions) && sameFields(one.tags, other.tags)
   );
-}
-
-export function hasSameTags(one: NodeView['tags'], other: NodeView['tags']): boolean {
-  const names = Object.keys(one);
-  return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
 }
 
 /**
@@ -77,7 +67,7 @@ const REPORT_INTERVAL_MS = 30_000;
 const MAX_CONFLICTS = 256;
 
 /** Conflicts that were reported recently. */
-export class ConflictMemory {
+export class RecentConflicts {
   readonly #reportedMs = new Map<string, number>();
 
   /** @returns whether to report the conflict now */

@@ -1,7 +1,6 @@
-import { warningFor } from './buddy.ts';
 import { type Node, viewOf } from './member-table.ts';
 import type { AckMessage, Address, Message, NackMessage } from './message.ts';
-import { handleSuspect } from './rumours.ts';
+import { handleSuspect, buddyMessages } from './rumours.ts';
 import type { SwimState } from './state.ts';
 
 /**
@@ -80,12 +79,13 @@ export class Prober {
   #begin(): void {
     const state = this.#state;
     const { probeIntervalMs, probeTimeoutMs } = state.options;
-    const intervalMs = state.awareness.scale(probeIntervalMs);
+    // A member in poor health gives the others more time (Lifeguard IV-A).
+    const intervalMs = probeIntervalMs * (state.health + 1);
     this.#nextMs = state.nowMs + intervalMs;
     const node = state.table.nextToProbe((candidate) => state.isLiveOther(candidate));
     if (node === undefined) return;
     if (intervalMs > probeIntervalMs) state.notice({ type: 'degraded-probe' });
-    const timeoutMs = Math.min(state.awareness.scale(probeTimeoutMs), intervalMs);
+    const timeoutMs = Math.min(probeTimeoutMs * (state.health + 1), intervalMs);
     const times = { sentMs: state.nowMs, timeoutAtMs: state.nowMs + timeoutMs, endsAtMs: this.#nextMs };
     const probe: Probe = {
       seq: state.nextSeq(),
@@ -98,7 +98,7 @@ export class Prober {
     };
     this.#probe = probe;
     const ping: Message = { type: 'ping', seq: probe.seq, node: node.name, from: state.self.name };
-    state.send(node.address, [ping, ...warningFor(state, node)]);
+    state.send(node.address, [ping, ...buddyMessages(state, node)]);
   }
 
   #probeIndirectly(probe: Probe): void {

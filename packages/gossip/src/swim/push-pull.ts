@@ -37,7 +37,7 @@ export class PushPull {
   begin(to: Address, join: boolean): number {
     const id = this.#state.nextSeq();
     this.#begun.set(id, { to, join });
-    this.#state.request(id, to, this.#table(join));
+    this.#state.effects.streams.push({ id, to, message: this.#table(join), timeoutMs: this.#state.options.streamTimeoutMs });
     return id;
   }
 
@@ -81,9 +81,8 @@ export class PushPull {
 
   #merge(theirs: PushPullMessage, join: boolean): void {
     // The pool already knows what a new member learns from it, and a large table would fill that member's broadcasts for many minutes.
-    this.#state.isMuted = this.#state.table.size === 1 && theirs.members.length > LARGE_POOL;
-    for (const record of theirs.members) handleRecord(this.#state, record);
-    this.#state.isMuted = false;
+    const rebroadcasts = this.#state.table.size > 1 || theirs.members.length <= LARGE_POOL;
+    for (const record of theirs.members) handleRecord(this.#state, record, rebroadcasts);
     this.#state.event({ type: 'app-state', join, payload: theirs.app });
   }
 

@@ -1,4 +1,4 @@
-import { warningFor } from './buddy.ts';
+import { buddyMessages } from './rumours.ts';
 import { type AckMessage, type Address, type Message, NO_BYTES, type PingMessage, type PingRequestMessage } from './message.ts';
 import type { SwimState } from './state.ts';
 
@@ -36,7 +36,7 @@ export class Relays {
     const state = this.#state;
     if (ping.node !== state.self.name) return;
     const sender = state.table.get(ping.from);
-    const warning = sender === undefined || sender === state.self ? [] : warningFor(state, sender);
+    const warning = sender === undefined || sender === state.self ? [] : buddyMessages(state, sender);
     state.send(from, [this.ackOf(ping), ...warning]);
   }
 
@@ -55,7 +55,7 @@ export class Relays {
     const times = { nackAtMs: state.nowMs + NACK_SHARE * probeTimeoutMs, endsAtMs: state.nowMs + probeIntervalMs };
     this.#relays.set(own, { to: from, seq, ...times, isNacked: false });
     const ping: Message = { type: 'ping', seq: own, node, from: state.self.name };
-    state.send(target.address, [ping, ...warningFor(state, target)]);
+    state.send(target.address, [ping, ...buddyMessages(state, target)]);
   }
 
   ack({ seq, payload }: AckMessage): void {

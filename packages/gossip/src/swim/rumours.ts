@@ -1,30 +1,23 @@
 import { isLive, type Node, viewOf } from './member-table.ts';
+import type { AliveMessage, DeadMessage, MemberRecord, Message, SuspectMessage } from './message.ts';
 import { hasSameContent, mayReplace } from './ownership.ts';
-import type { AliveMessage, DeadMessage, MemberRecord, Message, Rumour, SuspectMessage } from './message.ts';
 import { suspicionTimeoutMs } from './scale.ts';
 import type { SwimState } from './state.ts';
 import { Suspicion } from './suspicion.ts';
 
-/** Applies a broadcast about a member. The incarnation and type decide which of two messages counts (SWIM 4.2). */
-export function handleRumour(state: SwimState, rumour: Rumour): void {
-  switch (rumour.type) {
-    case 'alive':
-      return handleAlive(state, rumour);
-    case 'suspect':
-      return handleSuspect(state, rumour);
-    case 'dead':
-      return handleDead(state, rumour);
-  }
-}
+// These functions apply news about a member. The incarnation and type decide which of two messages counts (SWIM 4.2).
 
-/** Applies an entry of another member's table. A death in it only starts a suspicion, so that the member can refute. */
-export function handleRecord(state: SwimState, record: MemberRecord): void {
+/**
+ * Applies an entry of another member's table. A death in it only starts a suspicion, so that the member can refute.
+ * @param rebroadcasts whether the news that a member is alive is passed on
+ */
+export function handleRecord(state: SwimState, record: MemberRecord, rebroadcasts: boolean): void {
   const { node, incarnation } = record;
   switch (record.state) {
     case 'alive': {
       const { state: _, ...content } = record;
       pingDeadMember(state, record);
-      return handleAlive(state, { type: 'alive', ...content });
+      return handleAlive(state, { type: 'alive', ...content }, rebroadcasts);
     }
     case 'left':
       return handleDead(state, { type: 'dead', node, incarnation, from: node });
@@ -47,20 +40,20 @@ function pingDeadMember(state: SwimState, { node, incarnation, address }: Member
   state.send(address, [{ type: 'dead', node, incarnation: known.incarnation, from }, ping]);
 }
 
-export function handleAlive(state: SwimState, alive: AliveMessage): void {
+export function handleAlive(state: SwimState, alive: AliveMessage, rebroadcasts: boolean): void {
   if (alive.node === state.self.name) return handleAliveOfSelf(state, alive);
   const refusal = state.deps.accepts?.(alive);
   if (refusal !== undefined) return state.notice({ type: 'not-accepted', node: alive.node, reason: refusal });
   const owner = state.table.ownerOf(alive.id);
   if (owner !== undefined && owner.name !== alive.node && isLive(owner)) return conflict(state, owner, alive, 'id');
   const known = state.table.get(alive.node);
-  if (known === undefined) return addMember(state, alive);
+  if (known === undefined) return addMember(state, alive, rebroadcasts);
   if (known.address !== alive.address) {
-    const verdict = mayReplace(known, alive, state.nowMs, state.options.deadReclaimMs);
-    if (verdict === 'no') return conflict(state, known, alive, 'name');
-    if (verdict === 'if-newer' && alive.incarnation <= known.incarnation) return;
+    const replaces = mayReplace(known, alive, state.nowMs, state.options.deadReclaimMs);
+    if (replaces === 'no') return conflict(state, known, alive, 'name');
+    if (replaces === 'if-newer' && alive.incarnation <= known.incarnation) return;
   } else if (alive.incarnation <= known.incarnation) return;
-  applyAlive(state, known, alive);
+  applyAlive(state, known, alive, rebroadcasts);
 }
 
 export function handleSuspect(state: SwimState, suspect: SuspectMessage): void {
@@ -110,15 +103,15 @@ export function expireSuspicions(state: SwimState): void {
   }
 }
 
-function addMember(state: SwimState, alive: AliveMessage): void {
+function addMember(state: SwimState, alive: AliveMessage, rebroadcasts: boolean): void {
   if (state.table.size >= state.options.maxMembers) return state.notice({ type: 'dropped', what: 'member' });
   const { address, tags, versions, incarnation } = alive;
   const node: Node = { name: alive.node, id: '', address, tags, versions, incarnation, state: 'dead', changedMs: 0, suspicion: undefined };
   state.table.add(node);
-  applyAlive(state, node, alive);
+  applyAlive(state, node, alive, rebroadcasts);
 }
 
-function applyAlive(state: SwimState, node: Node, alive: AliveMessage): void {
+function applyAlive(state: SwimState, node: Node, alive: AliveMessage, rebroadcasts: boolean): void {
   const wasLive = isLive(node);
   const isSame = hasSameContent(node, alive);
   state.table.setId(node, alive.id);
@@ -128,7 +121,7 @@ function applyAlive(state: SwimState, node: Node, alive: AliveMessage): void {
   node.incarnation = alive.incarnation;
   if (node.state === 'alive') state.table.setSuspicion(node, undefined);
   else state.table.setState(node, 'alive', state.nowMs);
-  state.broadcast(alive);
+  if (rebroadcasts) state.broadcast(alive);
   if (!wasLive) state.emit('join', node);
   else if (!isSame) state.emit('update', node);
 }
@@ -167,4 +160,15 @@ function markDead(state: SwimState, node: Node, dead: DeadMessage): void {
   state.table.setState(node, isLeaving ? 'left' : 'dead', state.nowMs);
   state.broadcast(dead);
   if (node !== state.self) state.emit(isLeaving ? 'leave' : 'failed', node);
+}
+
+/**
+ * The buddy system (Lifeguard IV-C): a message to a member that is suspected or believed dead starts with that news, so that it can refute
+ * soon.
+ */
+export function buddyMessages(state: SwimState, node: Node): (SuspectMessage | DeadMessage)[] {
+  const { name, incarnation } = node;
+  if (!state.options.buddy || node.state === 'alive') return [];
+  if (node.state === 'suspect') return [{ type: 'suspect', node: name, incarnation, from: state.self.name }];
+  return [{ type: 'dead', node: name, incarnation, from: node.state === 'left' ? name : state.self.name }];
 }

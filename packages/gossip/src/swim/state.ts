@@ -1,11 +1,11 @@
 import { randomInteger } from '@lictor/base';
 import { assert } from '@lictor/protocol/internal';
 import { BroadcastQueue, MAX_PIGGYBACKED } from './broadcast-queue.ts';
-import { ConflictMemory } from './ownership.ts';
 import { noEffects, type Notice, type PendingEffects, type SwimEvent } from './effects.ts';
 import { isLive, MemberTable, type Node, viewOf } from './member-table.ts';
-import type { Address, AliveMessage, Message, Rumour, StreamMessage } from './message.ts';
-import type { SwimOptions, SwimDeps } from './options.ts';
+import type { Address, AliveMessage, Message, Rumour } from './message.ts';
+import type { SwimDeps, SwimOptions } from './options.ts';
+import { RecentConflicts } from './ownership.ts';
 import { retransmitLimit } from './scale.ts';
 
 const MAX_SEQ = 2 ** 32;
@@ -18,8 +18,7 @@ export class SwimState {
   readonly rumours: BroadcastQueue;
   /** This member's news about itself goes first, because a refutation must not wait behind thousands of other broadcasts. */
   readonly ownRumour = new BroadcastQueue(1);
-  readonly awareness: Awareness;
-  readonly conflicts = new ConflictMemory();
+  readonly conflicts = new RecentConflicts();
   /** Broadcasts of the layer above, which use the space that SWIM's broadcasts leave. */
   readonly appQueues: readonly BroadcastQueue[];
   readonly self: Node;
@@ -27,8 +26,11 @@ export class SwimState {
   nowMs: number;
   /** This member has announced that it leaves, so it no longer refutes. */
   hasLeft = false;
-  /** While this is set, what this member learns about others is not broadcast. */
-  isMuted = false;
+  /**
+   * A member's estimate of its own health (Lifeguard IV-A): a member that is slow itself takes others for dead. The score rises with failed
+   * probes, with relays that stay silent, and with each refutation. It falls with successful probes. It is 0 for a healthy member.
+   */
+  health = 0;
   #seq: number;
 
   constructor(options: SwimOptions, deps: SwimDeps, nowMs: number, appQueues: readonly BroadcastQueue[] = []) {
@@ -38,7 +40,6 @@ export class SwimState {
     this.appQueues = appQueues;
     this.table = new MemberTable(deps.random);
     this.rumours = new BroadcastQueue(options.maxQueued);
-    this.awareness = new Awareness(options.awarenessMax);
     this.#seq = randomInteger(deps.random, MAX_SEQ);
     const { name, address, tags, versions } = options;
     this.self = { name, id: '', address, tags, versions, incarnation: 1, state: 'alive', changedMs: nowMs, suspicion: undefined };
@@ -64,13 +65,13 @@ export class SwimState {
   }
 
   changeHealth(delta: number): void {
-    if (this.awareness.add(delta)) this.notice({ type: 'health', score: this.awareness.score });
+    const score = Math.max(0, Math.min(this.options.awarenessMax - 1, this.health + delta));
+    if (score !== this.health) this.notice({ type: 'health', score });
+    this.health = score;
   }
 
   broadcast(rumour: Rumour): void {
-    const isOwn = rumour.node === this.self.name;
-    if (this.isMuted && !isOwn) return;
-    const queue = isOwn ? this.ownRumour : this.rumours;
+    const queue = rumour.node === this.self.name ? this.ownRumour : this.rumours;
     if (queue.push(rumour, this.deps.sizeOf(rumour), rumour.node)) this.notice({ type: 'dropped', what: 'rumour' });
   }
 
@@ -98,14 +99,6 @@ export class SwimState {
     return this.ownRumour.size + this.rumours.size > 0 || this.appQueues.some(({ size }) => size > 0);
   }
 
-  request(id: number, to: Address, message: StreamMessage): void {
-    this.effects.streams.push({ id, to, message, timeoutMs: this.options.streamTimeoutMs });
-  }
-
-  isOther(node: Node): boolean {
-    return node !== this.self;
-  }
-
   isLiveOther(node: Node): boolean {
     return node !== this.self && isLive(node);
   }
@@ -114,34 +107,5 @@ export class SwimState {
     const { name, incarnation, id, address, tags, versions } = this.self;
     assert(!this.hasLeft, 'a member that has left must not announce itself as alive');
     return { type: 'alive', node: name, incarnation, id, address, tags, versions };
-  }
-}
-
-/**
- * A member's estimate of its own health (Lifeguard IV-A): a member that is slow itself takes others for dead. The score rises with failed
- * probes, with relays that stay silent, and with each refutation. It falls with successful probes. Timeouts grow with the score.
- */
-export class Awareness {
-  readonly #max: number;
-  #score = 0;
-
-  constructor(max: number) {
-    this.#max = max;
-  }
-
-  /** The score; 0 is healthy. */
-  get score(): number {
-    return this.#score;
-  }
-
-  /** @returns whether the score has changed */
-  add(delta: number): boolean {
-    const before = this.#score;
-    this.#score = Math.min(Math.max(0, this.#max - 1), Math.max(0, before + delta));
-    return this.#score !== before;
-  }
-
-  scale(timeoutMs: number): number {
-    return timeoutMs * (this.#score + 1);
   }
 }

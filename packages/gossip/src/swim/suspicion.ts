@@ -14,18 +14,14 @@ export interface SuspicionOptions {
  */
 export class Suspicion {
   readonly expected: number;
-  readonly #minMs: number;
-  readonly #maxMs: number;
-  readonly #startedMs: number;
+  readonly #options: SuspicionOptions;
   readonly #confirmedBy: Set<string>;
   #deadlineMs: number;
 
-  constructor({ from, expected, minMs, maxMs, nowMs }: SuspicionOptions) {
-    this.expected = expected;
-    this.#minMs = minMs;
-    this.#maxMs = maxMs;
-    this.#startedMs = nowMs;
-    this.#confirmedBy = new Set([from]);
+  constructor(options: SuspicionOptions) {
+    this.expected = options.expected;
+    this.#options = options;
+    this.#confirmedBy = new Set([options.from]);
     this.#deadlineMs = this.#computeDeadline();
   }
 
@@ -47,7 +43,8 @@ export class Suspicion {
   }
 
   #computeDeadline(): number {
-    return this.#startedMs + timeoutMs(this.confirmations, this.expected, this.#minMs, this.#maxMs);
+    const { nowMs: startedMs, minMs, maxMs } = this.#options;
+    return startedMs + timeoutMs(this.confirmations, this.expected, minMs, maxMs);
   }
 }
 

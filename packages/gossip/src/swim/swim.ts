@@ -1,13 +1,13 @@
-import { PushPull } from './push-pull.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
-import { noEffects, type NodeView, type SwimEffects } from './effects.ts';
+import { type NodeView, noEffects, type SwimEffects } from './effects.ts';
 import { Gossiper } from './gossiper.ts';
 import { isLive, viewOf } from './member-table.ts';
 import type { Address, Message, StreamMessage } from './message.ts';
-import type { SwimOptions, SwimDeps } from './options.ts';
+import type { SwimDeps, SwimOptions } from './options.ts';
 import { Prober } from './prober.ts';
+import { PushPull } from './push-pull.ts';
 import { Relays } from './relays.ts';
-import { broadcastSelf, expireSuspicions, handleRumour, broadcastLeave } from './rumours.ts';
+import { broadcastLeave, broadcastSelf, expireSuspicions, handleAlive, handleDead, handleSuspect } from './rumours.ts';
 import { SwimState } from './state.ts';
 
 /**
@@ -41,7 +41,7 @@ export class Swim {
 
   /** The local health score; 0 is healthy. */
   get health(): number {
-    return this.#state.awareness.score;
+    return this.#state.health;
   }
 
   /** The number of alive and suspected members, including this one. */
@@ -178,8 +178,12 @@ export class Swim {
         return this.#prober.nack(from, message);
       case 'app':
         return this.#state.event({ type: 'app', from, payload: message.payload });
-      default:
-        return handleRumour(this.#state, message);
+      case 'alive':
+        return handleAlive(this.#state, message, true);
+      case 'suspect':
+        return handleSuspect(this.#state, message);
+      case 'dead':
+        return handleDead(this.#state, message);
     }
   }
 }

@@ -1,9 +1,7 @@
 import { seededRandom } from '@lictor/base';
-import { LAN_TIMING } from '../profiles.ts';
 import {
   type Address,
   type AliveMessage,
-  DEFAULT_SWIM_LIMITS,
   type Message,
   type NodeState,
   type Notice,
@@ -18,6 +16,7 @@ import {
   type SwimOptions,
 } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
+import { swimOptions } from './sim-cluster.ts';
 
 export interface Sent {
   readonly to: Address;
@@ -59,8 +58,7 @@ export class DrivenSwim {
     deps: Partial<SwimDeps> = {},
   ) {
     const { peers = [], seed = 1, ...more } = options;
-    const own = { name: 'a', id: 'id-a', address: hostAddress('a'), tags: {}, versions: PROTOCOL_VERSIONS };
-    const complete = { ...LAN_TIMING, ...DEFAULT_SWIM_LIMITS, ...own, ...more };
+    const complete = swimOptions({ name: 'a', id: 'id-a', address: hostAddress('a'), ...more });
     this.core = new Swim(complete, { random: seededRandom(seed), sizeOf: sizeOfPart, ...deps }, 0);
     for (const peer of peers) this.receive(aliveOf(peer));
     this.forget();
@@ -86,11 +84,7 @@ export class DrivenSwim {
   /** Advances time and ticks the core whenever it is due. */
   pass(durationMs: number): this {
     const endMs = this.nowMs + durationMs;
-    while (this.core.dueMs <= endMs) {
-      this.nowMs = Math.max(this.nowMs, this.core.dueMs);
-      this.core.tick(this.nowMs);
-      this.#take();
-    }
+    while (this.core.dueMs <= endMs) this.#tick();
     this.nowMs = endMs;
     return this;
   }
@@ -102,9 +96,7 @@ export class DrivenSwim {
       const found = this.all(type)[0];
       if (found !== undefined) return found;
       if (this.core.dueMs > endMs) throw new Error(`no ${type} was sent`);
-      this.nowMs = Math.max(this.nowMs, this.core.dueMs);
-      this.core.tick(this.nowMs);
-      this.#take();
+      this.#tick();
     }
   }
 
@@ -132,6 +124,12 @@ export class DrivenSwim {
 
   happened(): string[] {
     return this.events.flatMap((event) => ('node' in event && event.type !== 'rtt' ? [`${event.type} ${event.node.name}`] : []));
+  }
+
+  #tick(): void {
+    this.nowMs = Math.max(this.nowMs, this.core.dueMs);
+    this.core.tick(this.nowMs);
+    this.#take();
   }
 
   #take(): this {

@@ -1,18 +1,9 @@
 import { randomInteger, seededRandom } from '@lictor/base';
 import { VirtualTime } from '@lictor/base/testing';
 import { LAN_TIMING } from '../profiles.ts';
-import {
-  type Address,
-  type AliveMessage,
-  DEFAULT_SWIM_LIMITS,
-  type Message,
-  PROTOCOL_VERSIONS,
-  type StreamMessage,
-  Swim,
-  type SwimEffects,
-} from '../swim/index.ts';
+import { type Address, type AliveMessage, type Message, type StreamMessage, Swim, type SwimEffects } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
-import { addressOf } from './sim-cluster.ts';
+import { addressOf, swimOptions } from './sim-cluster.ts';
 import { FAST_NETWORK, SimNetwork } from './sim-network.ts';
 import { type NodeWorld, SimNode } from './sim-node.ts';
 
@@ -115,9 +106,9 @@ class SampledPool {
   #start(position: number): void {
     const id = `00000000-0000-4000-8000-${String(position).padStart(12, '0')}`;
     const tags = { build: '1.21.0dev:', dc: 'dc1', id, role: 'node', segment: '', vsn: '2', vsn_min: '2', vsn_max: '3' };
-    const own = { name: nameOf(position), id, address: addressOf(position), tags, versions: PROTOCOL_VERSIONS };
+    const own = swimOptions({ name: nameOf(position), id, address: addressOf(position), tags });
     const deps = { random: seededRandom(randomInteger(this.#random, 2 ** 32)), sizeOf: sizeOfPart };
-    const core = (this.#cores[position] = new Swim({ ...LAN_TIMING, ...DEFAULT_SWIM_LIMITS, ...own }, deps, this.#time.nowMs));
+    const core = (this.#cores[position] = new Swim(own, deps, this.#time.nowMs));
     if (position < this.#options.sampled) this.#nodes[position] = new SimNode(own.name, own.address, core, this.#world);
   }
 

@@ -44,7 +44,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'does not rebroadcast that a member is alive',
     file: 'rumours.ts',
-    find: '  state.broadcast(alive);\n',
+    find: '  if (rebroadcasts) state.broadcast(alive);\n',
     replace: '',
   },
   {
@@ -80,7 +80,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'does not merge the table of a push/pull',
     file: 'push-pull.ts',
-    find: 'for (const record of theirs.members) handleRecord(this.#state, record);',
+    find: 'for (const record of theirs.members) handleRecord(this.#state, record, rebroadcasts);',
     replace: '',
   },
   {
@@ -138,7 +138,7 @@ export const PLANTED_SERF_BUGS: readonly PlantedBug[] = [
   {
     name: 'does not list leaving members in a push/pull',
     file: 'serf.ts',
-    find: ", ...this.#roster.withStatus('leaving')]",
+    find: ", ...this.#members.withStatus('leaving')]",
     replace: ']',
   },
   {
@@ -149,13 +149,13 @@ export const PLANTED_SERF_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'accepts older intents',
-    file: 'roster.ts',
+    file: 'member-list.ts',
     find: 'const isNew = intent.time > entry.statusTime;',
     replace: 'const isNew = intent.time >= 0 && entry.statusTime >= 0;',
   },
   {
     name: 'keeps the status leaving after it joins again',
-    file: 'roster.ts',
+    file: 'member-list.ts',
     find: "if (entry.member.status === 'leaving') setStatus(entry, 'alive');",
     replace: '',
   },
@@ -167,7 +167,7 @@ export const PLANTED_SERF_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'removes a living member',
-    file: 'roster.ts',
+    file: 'member-list.ts',
     find: "if (prune && entry.member.status === 'left') this",
     replace: 'if (prune) this',
   },

@@ -1,4 +1,4 @@
-import { type Random, randomInteger, seededRandom } from '@lictor/base';
+import { type Random, randomInteger, randomItem, seededRandom } from '@lictor/base';
 import type { Serf } from '../serf/index.ts';
 import { SerfCluster } from './serf-cluster.ts';
 import type { SimNode } from './sim-node.ts';
@@ -40,7 +40,7 @@ export class SerfStorm {
       throw this.#error(this.#problem() ?? 'the pool has not converged');
     this.#checkEvents();
     const talks = (): SimNode<Serf> | undefined =>
-      this.#cluster.sim.up.find(({ core }) => core.figures().queues.intents + core.figures().queues.events > 0);
+      this.#cluster.sim.up.find(({ core }) => core.stats().queues.intents + core.stats().queues.events > 0);
     if (!this.#cluster.sim.until(() => talks() === undefined, 3 * 60_000, 500))
       throw this.#error(`${talks()?.name} still has messages to broadcast`);
     return this.#events;
@@ -48,7 +48,7 @@ export class SerfStorm {
 
   /** Connects members that no other member can find, because all members they knew have left. Agents do the same when they retry a join. */
   #connectIsolated(): void {
-    const up = this.#cluster.sim.up.filter(({ core }) => core.departure === 'present');
+    const up = this.#cluster.sim.up.filter(({ core }) => core.leaveStep === 'present');
     const [first] = up;
     if (first === undefined) return;
     const knows = (one: SimNode<Serf>, other: SimNode<Serf>): boolean =>
@@ -60,8 +60,8 @@ export class SerfStorm {
 
   #act(): void {
     const { up } = this.#cluster.sim;
-    const here = up.filter(({ core }) => core.departure === 'present');
-    const [one, other] = [this.#one(here), this.#one(up)];
+    const here = up.filter(({ core }) => core.leaveStep === 'present');
+    const [one, other] = [randomItem(this.#random, here), randomItem(this.#random, up)];
     if (one === undefined || other === undefined) return;
     const draw = this.#random.float();
     if (draw < 0.2) this.#userEvent(one);
@@ -69,12 +69,8 @@ export class SerfStorm {
     else if (draw < 0.4 && here.length > 3) this.#leave(one);
     else if (draw < 0.6) this.#restart(one);
     else if (draw < 0.7) this.#forceLeave(one, other.name);
-    else if (draw < 0.8) this.#forceLeave(one, this.#one(this.#cluster.sim.nodes)?.name ?? other.name);
+    else if (draw < 0.8) this.#forceLeave(one, randomItem(this.#random, this.#cluster.sim.nodes)?.name ?? other.name);
     else if (draw < 0.9) this.#cut();
-  }
-
-  #one<T>(items: readonly T[]): T | undefined {
-    return items[randomInteger(this.#random, items.length)];
   }
 
   #userEvent({ name }: SimNode<Serf>): void {
@@ -85,7 +81,7 @@ export class SerfStorm {
   #leave(node: SimNode<Serf>): void {
     this.#cluster.do(node.name, (core, nowMs) => core.leave(nowMs));
     const end = (): void => {
-      if (node.core.departure === 'gone') node.isDown = true;
+      if (node.core.leaveStep === 'gone') node.isDown = true;
       else this.#cluster.sim.time.at(500, end);
     };
     this.#cluster.sim.time.at(500, end);
@@ -98,7 +94,8 @@ export class SerfStorm {
 
   #restart(to: SimNode<Serf>): void {
     const taken = new Set(this.#cluster.sim.up.map(({ address }) => address));
-    const old = this.#one(this.#cluster.sim.nodes.filter(({ address, isDown }) => isDown && !taken.has(address)));
+    const stopped = this.#cluster.sim.nodes.filter(({ address, isDown }) => isDown && !taken.has(address));
+    const old = randomItem(this.#random, stopped);
     if (old === undefined) return;
     this.#cluster.heard.delete(old.name);
     const node = this.#cluster.sim.add(old.name, old.address);
@@ -113,7 +110,7 @@ export class SerfStorm {
   #cut(): void {
     const { network, nodes } = this.#cluster.sim;
     if (this.#isCut) network.heal();
-    else network.partition(1, [this.#one(nodes)?.address ?? '', this.#one(nodes)?.address ?? '']);
+    else network.partition(1, [randomItem(this.#random, nodes)?.address ?? '', randomItem(this.#random, nodes)?.address ?? '']);
     this.#isCut = !this.#isCut;
   }
 
@@ -121,7 +118,7 @@ export class SerfStorm {
     const { up } = this.#cluster.sim;
     const names = new Set(up.map(({ name }) => name));
     for (const { name: by, core } of up) {
-      if (core.departure !== 'present') return `${by} is still leaving`;
+      if (core.leaveStep !== 'present') return `${by} is still leaving`;
       for (const name of names)
         if (core.member(name)?.status !== 'alive') return `${by} sees the living ${name} as ${core.member(name)?.status}`;
       for (const { name, status } of core.members())

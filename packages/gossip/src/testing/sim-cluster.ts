@@ -14,9 +14,8 @@ import {
   type SwimTiming,
 } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
-import type { SimCore } from './sim-core.ts';
 import { FAST_NETWORK, type NetworkOptions, SimNetwork } from './sim-network.ts';
-import { type NodeWorld, SimNode } from './sim-node.ts';
+import { type NodeWorld, type SimCore, SimNode } from './sim-node.ts';
 
 export interface SimOptions<Core extends SimCore> {
   readonly seed: number;
@@ -39,6 +38,11 @@ export function addressOf(position: number): Address {
   return `10.0.${Math.floor(position / 250)}.${(position % 250) + 1}:8301`;
 }
 
+/** Completes the options of a member with those of a LAN. */
+export function swimOptions(own: Pick<SwimOptions, 'name' | 'id' | 'address'> & Partial<SwimOptions>): SwimOptions {
+  return { ...LAN_TIMING, ...DEFAULT_SWIM_LIMITS, tags: {}, versions: PROTOCOL_VERSIONS, ...own };
+}
+
 /** Cores in virtual time on a virtual network. The same seed always gives the same run. */
 export class SimCluster<Core extends SimCore = Swim> {
   readonly time = new VirtualTime();
@@ -56,22 +60,18 @@ export class SimCluster<Core extends SimCore = Swim> {
     this.#options = options;
     this.random = seededRandom(options.seed);
     this.network = new SimNetwork(this.time, this.random, { ...FAST_NETWORK, ...options.network });
-    this.#world = this.#makeWorld();
+    this.#world = {
+      time: this.time,
+      sizeOf: sizeOfPart,
+      sendDatagram: (from, to, messages) => this.#datagram(from, to, messages),
+      openStream: (from, to, message, timeoutMs, done) => this.#stream(from, to, message, timeoutMs, done),
+      observe: (node, effects) => this.#observe(node, effects),
+    };
     for (let position = 0; position < options.nodes; position++) this.add(`n${position + 1}`, addressOf(position));
   }
 
   add(name: string, address: Address, more: Partial<SwimOptions> = {}): SimNode<Core> {
-    const options: SwimOptions = {
-      ...LAN_TIMING,
-      ...DEFAULT_SWIM_LIMITS,
-      ...this.#options.timing,
-      name,
-      id: `id-of-${name}`,
-      address,
-      tags: {},
-      versions: PROTOCOL_VERSIONS,
-      ...more,
-    };
+    const options = swimOptions({ ...this.#options.timing, name, id: `id-of-${name}`, address, ...more });
     const random = seededRandom(Math.floor(this.random.float() * 2 ** 32));
     const make = this.#options.makeCore ?? makeSwim<Core>;
     const node = new SimNode(name, address, make(options, random, this.time.nowMs), this.#world);
@@ -120,16 +120,6 @@ export class SimCluster<Core extends SimCore = Swim> {
     return this.observations.filter(({ type, node, atMs }) => type === 'failed' && atMs >= sinceMs && !down.has(node));
   }
 
-  #makeWorld(): NodeWorld {
-    return {
-      time: this.time,
-      sizeOf: sizeOfPart,
-      sendDatagram: (from, to, messages) => this.#datagram(from, to, messages),
-      openStream: (from, to, message, timeoutMs, done) => this.#stream(from, to, message, timeoutMs, done),
-      observe: (node, effects) => this.#observe(node, effects),
-    };
-  }
-
   #datagram(from: Address, to: Address, messages: readonly Message[]): void {
     this.network.datagram(from, to, () => this.#byAddress.get(to)?.deliver(from, messages));
   }
@@ -140,20 +130,15 @@ export class SimCluster<Core extends SimCore = Swim> {
       if (!isOver) done(answer);
       isOver = true;
     };
-    this.time.at(timeoutMs, () => finish(undefined));
+    const fail = (): void => finish(undefined);
+    this.time.at(timeoutMs, fail);
     const target = this.#byAddress.get(to);
-    const reply = (answer: StreamMessage): void =>
-      this.network.stream(
-        to,
-        from,
-        () => finish(answer),
-        () => finish(undefined),
-      );
+    const reply = (answer: StreamMessage): void => this.network.stream(to, from, () => finish(answer), fail);
     const arrive = (): void => {
       if (target === undefined || target.isDown) finish(undefined);
       else target.deliverStream(message, reply);
     };
-    this.network.stream(from, to, arrive, () => finish(undefined));
+    this.network.stream(from, to, arrive, fail);
   }
 
   #observe(node: SimNode, effects: SwimEffects): void {

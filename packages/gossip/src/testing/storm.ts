@@ -1,4 +1,4 @@
-import { type Random, randomInteger, seededRandom } from '@lictor/base';
+import { type Random, randomInteger, randomItem, seededRandom } from '@lictor/base';
 import type { NodeView, Swim, SwimEffects } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
 import { addressOf, SimCluster } from './sim-cluster.ts';
@@ -58,7 +58,7 @@ export class Storm {
   }
 
   #act(): void {
-    const victim = this.#cluster.up[randomInteger(this.#random, this.#cluster.up.length)];
+    const victim = randomItem(this.#random, this.#cluster.up);
     if (victim === undefined) return;
     const draw = this.#random.float();
     if (draw < 0.2) this.#update(victim);
@@ -102,7 +102,7 @@ export class Storm {
     const name = this.#nameFor(old);
     this.#tags.set(name, '');
     this.#left.delete(name);
-    const to = this.#cluster.up[randomInteger(this.#random, this.#cluster.up.length)];
+    const to = randomItem(this.#random, this.#cluster.up);
     const node = this.#cluster.add(name, old.address);
     if (to !== undefined) this.#joinUntilIn(node, to);
   }
@@ -111,7 +111,7 @@ export class Storm {
     const names = new Set(this.#cluster.up.map(({ name }) => name));
     const gone = this.#cluster.nodes.map(({ name }) => name).filter((name) => !names.has(name));
     const draw = this.#random.float();
-    const wanted = draw < 0.5 ? old.name : gone[randomInteger(this.#random, gone.length)];
+    const wanted = draw < 0.5 ? old.name : randomItem(this.#random, gone);
     return draw < 0.7 && wanted !== undefined && !names.has(wanted) ? wanted : `n${this.#cluster.nodes.length + 1}`;
   }
 

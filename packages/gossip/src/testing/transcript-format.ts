@@ -1,4 +1,4 @@
-import type { Address, Message, Notice, StreamMessage, SwimEvent } from '../swim/index.ts';
+import type { Address, AliveMessage, Message, Notice, StreamMessage, SwimEvent } from '../swim/index.ts';
 
 /** Formats messages for transcripts. Sequence numbers are random, so they are numbered from 1 in the order of appearance. */
 export class TranscriptFormat {
@@ -40,9 +40,8 @@ export class TranscriptFormat {
       case 'refused':
         return `refused: ${message.reason}`;
       case 'ping':
-        return `stream ping ${this.#number(message.seq)} of ${message.node}`;
       case 'ack':
-        return `stream ack ${this.#number(message.seq)}`;
+        return `stream ${this.message(message)}`;
     }
   }
 
@@ -87,15 +86,7 @@ export class TranscriptFormat {
     return known;
   }
 
-  #content({
-    node,
-    address,
-    tags,
-  }: {
-    readonly node: string;
-    readonly address: Address;
-    readonly tags: Readonly<Record<string, string>>;
-  }): string {
+  #content({ node, address, tags }: Omit<AliveMessage, 'type'>): string {
     const hostAddress = this.#nameOf(address);
     const pairs = Object.entries(tags).map(([name, value]) => ` ${name}=${value}`);
     return `${hostAddress === node ? '' : ` at ${hostAddress}`}${pairs.join('')}`;

@@ -1,17 +1,8 @@
 import type { Random } from '@lictor/base';
-import { LAN_TIMING } from '../profiles.ts';
-import {
-  type Address,
-  DEFAULT_SWIM_LIMITS,
-  type Message,
-  PROTOCOL_VERSIONS,
-  type StreamMessage,
-  Swim,
-  type SwimEffects,
-  type SwimOptions,
-} from '../swim/index.ts';
+import { type Address, type Message, type StreamMessage, Swim, type SwimEffects, type SwimOptions } from '../swim/index.ts';
 import { sizeOfPart } from '../wire/index.ts';
 import { aliveOf, hostAddress } from './driven-swim.ts';
+import { swimOptions } from './sim-cluster.ts';
 import { TranscriptFormat } from './transcript-format.ts';
 
 /**
@@ -31,17 +22,12 @@ export interface Delivery {
   readonly fail?: () => void;
 }
 
-interface Host {
-  readonly name: string;
-  readonly core: Swim;
-}
-
 /** Cores that a transcript controls. Messages are delivered only by a command. */
 export class TranscriptPool {
-  readonly #hosts = new Map<string, Host>();
+  readonly #hosts = new Map<string, Swim>();
   readonly #format = new TranscriptFormat((address) => this.#hostAt(address));
   #deliveries: Delivery[] = [];
-  #lines: string[] = [];
+  readonly #lines: string[] = [];
   #nowMs = 0;
   #exchange = 0;
   readonly #replies = new Map<number, (answer: StreamMessage) => void>();
@@ -51,18 +37,15 @@ export class TranscriptPool {
   }
 
   takeLines(): string[] {
-    const lines = this.#lines;
-    this.#lines = [];
-    return lines;
+    return this.#lines.splice(0);
   }
 
   /** `host` is a letter that gives the address. It is also the member's name unless `options` has another one. */
   add(host: string, options: Partial<SwimOptions>, known: readonly string[]): void {
     const name = options.name ?? host;
-    const own = { name, id: `id-${name}`, address: hostAddress(host), tags: {}, versions: PROTOCOL_VERSIONS };
-    const complete = { ...LAN_TIMING, ...DEFAULT_SWIM_LIMITS, ...own, ...options };
+    const complete = swimOptions({ name, id: `id-${name}`, address: hostAddress(host), ...options });
     const core = new Swim(complete, { random: FIXED_RANDOM, sizeOf: sizeOfPart }, this.#nowMs);
-    this.#hosts.set(host, { name, core });
+    this.#hosts.set(host, core);
     core.receive(
       hostAddress(host),
       known.filter((other) => other !== host).map((other) => aliveOf(other)),
@@ -73,7 +56,7 @@ export class TranscriptPool {
 
   /** Transmits the initial broadcasts until their limit is reached. */
   discardRumours(): void {
-    for (const { core } of this.#hosts.values()) {
+    for (const core of this.#hosts.values()) {
       for (let round = 0; round < 50 && core.queued > 0; round++) {
         core.receive(hostAddress('z'), [{ type: 'ping', seq: 0, node: core.self.name, from: 'z' }], this.#nowMs);
         core.takeEffects();
@@ -82,7 +65,7 @@ export class TranscriptPool {
   }
 
   act(host: string, act: (core: Swim, nowMs: number) => void): void {
-    act(this.#host(host).core, this.#nowMs);
+    act(this.#core(host), this.#nowMs);
     this.#take(host);
   }
 
@@ -91,7 +74,7 @@ export class TranscriptPool {
     const endMs = this.#nowMs + ms;
     for (;;) {
       const next = hosts
-        .map((host) => ({ host, dueMs: Math.max(this.#nowMs, this.#host(host).core.dueMs) }))
+        .map((host) => ({ host, dueMs: Math.max(this.#nowMs, this.#core(host).dueMs) }))
         .reduce((one, other) => (other.dueMs < one.dueMs ? other : one));
       if (next.dueMs > endMs) break;
       this.#nowMs = next.dueMs;
@@ -129,7 +112,7 @@ export class TranscriptPool {
 
   status(hosts: readonly string[]): void {
     for (const host of hosts) {
-      const { core } = this.#host(host);
+      const core = this.#core(host);
       const members = core.members().map(({ name, incarnation, state }) => `${name}.${incarnation} ${state}`);
       this.#lines.push(`${host}: ${members.toSorted().join(', ')}; health ${core.health}`);
     }
@@ -144,7 +127,7 @@ export class TranscriptPool {
   }
 
   #take(host: string): void {
-    const effects = this.#host(host).core.takeEffects();
+    const effects = this.#core(host).takeEffects();
     for (const notice of effects.notices) this.#note(host, this.#format.notice(notice));
     for (const event of effects.events) this.#note(host, this.#format.event(event));
     for (const { to, messages } of effects.datagrams) this.#post(host, to, messages);
@@ -193,7 +176,7 @@ export class TranscriptPool {
     return String.fromCharCode(Number(/\.(\d+):/.exec(address)?.[1] ?? '63'));
   }
 
-  #host(host: string): Host {
+  #core(host: string): Swim {
     const found = this.#hosts.get(host);
     if (found === undefined) throw new Error(`no member at ${host}`);
     return found;

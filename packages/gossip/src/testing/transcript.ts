@@ -2,38 +2,30 @@ import { runTranscript as run, type TranscriptCommands } from '@lictor/test-kit'
 import type { SwimOptions } from '../swim/index.ts';
 import { type Delivery, TranscriptPool } from './transcript-pool.ts';
 
-/** Runs a transcript and returns it with the actual output. `testdata/README.md` lists the commands. */
-export function runTranscript(text: string): string {
-  return run(text, new Interpreter());
-}
-
 type Words = readonly string[];
 
-class Interpreter implements TranscriptCommands {
-  readonly #pool = new TranscriptPool();
-
-  takeLines(): readonly string[] {
-    return this.#pool.takeLines();
-  }
-
-  readonly commands: Readonly<Record<string, (words: Words) => void>> = {
+/** Runs a transcript and returns it with the actual output. `testdata/README.md` lists the commands. */
+export function runTranscript(text: string): string {
+  const pool = new TranscriptPool();
+  const commands: TranscriptCommands['commands'] = {
     pool: (words) => {
       const hosts = words.filter((word) => !word.includes('='));
-      for (const host of hosts) this.#pool.add(host, optionsOf(words), hosts);
-      this.#pool.discardRumours();
+      for (const host of hosts) pool.add(host, optionsOf(words), hosts);
+      pool.discardRumours();
     },
-    start: ([host = '', ...words]) => this.#pool.add(host, optionsOf(words), []),
-    wait: ([ms = '', ...hosts]) => this.#pool.wait(Number(ms), hosts.length > 0 ? hosts : this.#pool.hosts),
-    run: ([ms = '', ...hosts]) => this.#pool.wait(Number(ms), hosts.length > 0 ? hosts : this.#pool.hosts, true),
-    deliver: (words) => this.#pool.deliver(matcherOf(words)),
-    lose: (words) => this.#pool.lose(matcherOf(words)),
-    settle: () => this.#pool.settle(),
-    join: ([host = '', to = '']) => this.#pool.act(host, (core, nowMs) => void core.join(`10.0.0.${to.charCodeAt(0)}:8301`, nowMs)),
-    leave: ([host = '']) => this.#pool.act(host, (core, nowMs) => core.leave(nowMs)),
-    tags: ([host = '', ...pairs]) => this.#pool.act(host, (core, nowMs) => core.setTags(tagsOf(pairs), nowMs)),
-    crash: ([host = '']) => this.#pool.crash(host),
-    status: (hosts) => this.#pool.status(hosts.length > 0 ? hosts : this.#pool.hosts),
+    start: ([host = '', ...words]) => pool.add(host, optionsOf(words), []),
+    wait: ([ms = '', ...hosts]) => pool.wait(Number(ms), hosts.length > 0 ? hosts : pool.hosts),
+    run: ([ms = '', ...hosts]) => pool.wait(Number(ms), hosts.length > 0 ? hosts : pool.hosts, true),
+    deliver: (words) => pool.deliver(matcherOf(words)),
+    lose: (words) => pool.lose(matcherOf(words)),
+    settle: () => pool.settle(),
+    join: ([host = '', to = '']) => pool.act(host, (core, nowMs) => void core.join(`10.0.0.${to.charCodeAt(0)}:8301`, nowMs)),
+    leave: ([host = '']) => pool.act(host, (core, nowMs) => core.leave(nowMs)),
+    tags: ([host = '', ...pairs]) => pool.act(host, (core, nowMs) => core.setTags(tagsOf(pairs), nowMs)),
+    crash: ([host = '']) => pool.crash(host),
+    status: (hosts) => pool.status(hosts.length > 0 ? hosts : pool.hosts),
   };
+  return run(text, { commands, takeLines: () => pool.takeLines() });
 }
 
 /** Matches messages by `a>b`, `>b`, `a>` or a message type; by all words if there are several. */

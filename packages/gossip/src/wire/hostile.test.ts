@@ -4,7 +4,7 @@ import { volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { GossipError } from '../errors.ts';
 import { Envelope } from '../keyring/envelope.ts';
-import { Keyring } from '../keyring/index.ts';
+import { Keyring } from '../keyring/keyring.ts';
 import type { Message } from '../swim/index.ts';
 import { aliveOf, hostAddress } from '../testing/driven-swim.ts';
 import { decodePacket, encodePacket } from './packet.ts';
@@ -17,7 +17,7 @@ import {
   encodeSerfState,
 } from './serf-codec.ts';
 import type { SerfMessage } from './serf-message.ts';
-import { decodeStreamMessage, encodeStreamMessage } from './stream-codec.ts';
+import { decodeStreamMessage, encodeStreamMessage } from './message-codec.ts';
 
 const MUTATIONS = volume(20_000, 200_000, 'LICTOR_FUZZ');
 const PAYLOAD = Uint8Array.of(1, 2, 3);

@@ -1,5 +1,4 @@
 export { isAddress } from './address.ts';
 export * from './limits.ts';
-export { decodeMessage, encodeMessage } from './message-codec.ts';
+export { decodeMessage, decodeStreamMessage, encodeMessage, encodeStreamMessage } from './message-codec.ts';
 export { decodePacket, encodePacket, PACKET_HEAD_BYTES, sizeOfPart } from './packet.ts';
-export { decodeStreamMessage, encodeStreamMessage } from './stream-codec.ts';

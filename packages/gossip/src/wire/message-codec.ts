@@ -1,7 +1,18 @@
 import { malformed } from '../errors.ts';
-import type { AliveMessage, Message } from '../swim/message.ts';
+import type { AliveMessage, MemberRecord, Message, NodeState, StreamMessage } from '../swim/message.ts';
 import { readAddress } from './address.ts';
-import { MAX_ACK_PAYLOAD_BYTES, MAX_APP_BYTES, MAX_ID_BYTES, MAX_INCARNATION, MAX_NAME_BYTES, MAX_TAGS, MAX_TAGS_BYTES } from './limits.ts';
+import {
+  MAX_ACK_PAYLOAD_BYTES,
+  MAX_APP_BYTES,
+  MAX_APP_STATE_BYTES,
+  MAX_ID_BYTES,
+  MAX_INCARNATION,
+  MAX_NAME_BYTES,
+  MAX_REASON_BYTES,
+  MAX_RECORDS,
+  MAX_TAGS,
+  MAX_TAGS_BYTES,
+} from './limits.ts';
 import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
@@ -10,8 +21,12 @@ import { Writer } from './writer.ts';
  * do not know.
  */
 const TYPES: readonly Message['type'][] = ['ping', 'ping-request', 'ack', 'nack', 'alive', 'suspect', 'dead', 'app'];
+const STREAM_TYPES: readonly StreamMessage['type'][] = ['push-pull', 'refused', 'ping', 'ack'];
+const STATES: readonly NodeState[] = ['alive', 'suspect', 'dead', 'left'];
+const CONTENT_FIELDS = 6;
+const MAX_REASON_CHARACTERS = Math.floor(MAX_REASON_BYTES / 4);
 /** The longest message needs fewer fields. The rest is room for newer versions, whose additional fields are ignored. */
-const MAX_FIELDS = 32;
+export const MAX_FIELDS = 32;
 const MAX_SEQ = 2 ** 32;
 const MAX_VERSION = 255;
 const encoded = new WeakMap<Message, Uint8Array>();
@@ -21,7 +36,7 @@ export function encodeMessage(message: Message): Uint8Array {
   const known = encoded.get(message);
   if (known !== undefined) return known;
   const writer = new Writer();
-  writeMessage(writer, message);
+  writeMessage(writer, TYPES.indexOf(message.type), message);
   const bytes = writer.finish();
   encoded.set(message, bytes);
   return bytes;
@@ -35,7 +50,47 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
   return type === undefined ? undefined : readMessage(reader, type);
 }
 
-export function writeContent(writer: Writer, { node, incarnation, id, address, tags, versions }: Omit<AliveMessage, 'type'>): void {
+export function encodeStreamMessage(message: StreamMessage): Uint8Array {
+  const writer = new Writer();
+  const type = STREAM_TYPES.indexOf(message.type);
+  switch (message.type) {
+    case 'push-pull':
+      writer.list(5).count(type).text(message.from).flag(message.join).list(message.members.length);
+      for (const record of message.members) writeRecord(writer, record);
+      return writer.bytes(message.app).finish();
+    case 'refused':
+      return writer.list(2).count(type).text(message.reason.slice(0, MAX_REASON_CHARACTERS)).finish();
+    case 'ping':
+    case 'ack':
+      writeMessage(writer, type, message);
+      return writer.finish();
+  }
+}
+
+/** @throws GossipError `malformed` */
+export function decodeStreamMessage(bytes: Uint8Array): StreamMessage {
+  const reader = new Reader(bytes);
+  reader.list(MAX_FIELDS);
+  const type = STREAM_TYPES[reader.count()];
+  switch (type) {
+    case 'push-pull': {
+      const head = { from: readName(reader), join: reader.flag() };
+      const members: MemberRecord[] = [];
+      for (let count = reader.list(MAX_RECORDS); count > 0; count--) members.push(readRecord(reader));
+      return { type, ...head, members, app: reader.bytes(MAX_APP_STATE_BYTES) };
+    }
+    case 'refused':
+      return { type, reason: reader.text(MAX_REASON_BYTES) };
+    case 'ping':
+      return { type, seq: reader.count(MAX_SEQ), node: readName(reader), from: readName(reader) };
+    case 'ack':
+      return { type, seq: reader.count(MAX_SEQ), payload: reader.bytes(MAX_ACK_PAYLOAD_BYTES) };
+    default:
+      throw malformed('unknown stream message type');
+  }
+}
+
+function writeContent(writer: Writer, { node, incarnation, id, address, tags, versions }: Omit<AliveMessage, 'type'>): void {
   writer.text(node).count(incarnation).text(id).text(address);
   const entries = Object.entries(tags);
   writer.map(entries.length);
@@ -43,7 +98,7 @@ export function writeContent(writer: Writer, { node, incarnation, id, address, t
   writer.list(3).count(versions.min).count(versions.max).count(versions.current);
 }
 
-export function readContent(reader: Reader): Omit<AliveMessage, 'type'> {
+function readContent(reader: Reader): Omit<AliveMessage, 'type'> {
   return {
     node: readName(reader),
     incarnation: reader.count(MAX_INCARNATION),
@@ -60,8 +115,8 @@ export function readName(reader: Reader): string {
   return name;
 }
 
-function writeMessage(writer: Writer, message: Message): void {
-  const type = TYPES.indexOf(message.type);
+/** Datagrams and streams have different numbers for the same `type`. */
+function writeMessage(writer: Writer, type: number, message: Message): void {
   switch (message.type) {
     case 'ping':
       return void writer.list(4).count(type).count(message.seq).text(message.node).text(message.from);
@@ -119,4 +174,16 @@ function readVersions(reader: Reader): AliveMessage['versions'] {
   const versions = { min: reader.count(MAX_VERSION), max: reader.count(MAX_VERSION), current: reader.count(MAX_VERSION) };
   if (versions.min === 0 || versions.min > versions.max) throw malformed('invalid versions');
   return versions;
+}
+
+function writeRecord(writer: Writer, record: MemberRecord): void {
+  writer.list(CONTENT_FIELDS + 1).count(STATES.indexOf(record.state));
+  writeContent(writer, record);
+}
+
+function readRecord(reader: Reader): MemberRecord {
+  if (reader.list(MAX_FIELDS) !== CONTENT_FIELDS + 1) throw malformed('invalid member record');
+  const state = STATES[reader.count()];
+  if (state === undefined) throw malformed('unknown state');
+  return { state, ...readContent(reader) };
 }

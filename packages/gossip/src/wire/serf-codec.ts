@@ -1,14 +1,13 @@
 import { GossipError, malformed } from '../errors.ts';
-import type { QueryResponseMessage, SerfMessage, SerfState } from './serf-message.ts';
 import type { Coordinate, UserEvent } from '../types.ts';
 import { readAddress } from './address.ts';
 import { MAX_APP_BYTES, MAX_NAME_BYTES, MAX_RECORDS, MAX_TAGS } from './limits.ts';
-import { readName } from './message-codec.ts';
+import { MAX_FIELDS, readName } from './message-codec.ts';
 import { Reader } from './reader.ts';
+import type { QueryResponseMessage, SerfMessage, SerfState } from './serf-message.ts';
 import { Writer } from './writer.ts';
 
 const TYPES: readonly SerfMessage['type'][] = ['join-intent', 'leave-intent', 'user-event', 'query', 'query-response', 'relay'];
-const MAX_FIELDS = 32;
 const MAX_TIME = 2 ** 48;
 const MAX_QUERY_ID = 2 ** 32;
 const MAX_PATTERN_BYTES = 512;

@@ -5,9 +5,8 @@ import { GossipError } from '../errors.ts';
 import type { AliveMessage, MemberRecord, Message, StreamMessage } from '../swim/index.ts';
 import { isAddress } from './address.ts';
 import { MAX_APP_BYTES, MAX_INCARNATION, MAX_NAME_BYTES } from './limits.ts';
-import { decodeMessage, encodeMessage } from './message-codec.ts';
+import { decodeMessage, decodeStreamMessage, encodeMessage, encodeStreamMessage } from './message-codec.ts';
 import { decodePacket, encodePacket, sizeOfPart } from './packet.ts';
-import { decodeStreamMessage, encodeStreamMessage } from './stream-codec.ts';
 import { Writer } from './writer.ts';
 
 const unpackr = new Unpackr({ int64AsType: 'number' });

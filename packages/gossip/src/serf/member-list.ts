@@ -1,8 +1,9 @@
-import { type Random, randomInteger } from '@lictor/base';
+import { type Random, randomItem } from '@lictor/base';
 import { parseDuration } from '@lictor/protocol/internal';
 import type { NodeView } from '../swim/index.ts';
 import type { Member, MembershipEvent, MemberStatus } from '../types.ts';
 import type { Intent, LeaveIntent } from '../wire/serf-message.ts';
+import type { SerfTiming } from './options.ts';
 
 interface Entry {
   member: Member;
@@ -14,19 +15,13 @@ interface Entry {
   isPruned: boolean;
 }
 
-export interface RosterTimeouts {
-  readonly reconnectTimeoutMs: number;
-  readonly tombstoneTimeoutMs: number;
-  readonly recentIntentMs: number;
-}
-
 /**
  * The members of the pool with Serf's statuses. SWIM reports who is reachable; intents with Lamport times tell who left on purpose.
  *
  * alive -> leaving (intent) -> left (gone); alive -> failed (gone without intent) -> left (an operator's intent); any -> alive (joins
  * again).
  */
-export class Roster {
+export class MemberList {
   readonly #entries = new Map<string, Entry>();
   readonly #intents = new RecentIntents();
   readonly #emit: (event: MembershipEvent) => void;
@@ -77,11 +72,11 @@ export class Roster {
     this.#emit({ type: 'update', member: entry.member });
   }
 
-  gone(node: NodeView, meantTo: boolean, nowMs: number): void {
+  gone(node: NodeView, isGraceful: boolean, nowMs: number): void {
     const entry = this.#entries.get(node.name);
     if (entry === undefined) return;
     entry.goneMs = nowMs;
-    const hasLeft = meantTo || entry.member.status === 'leaving';
+    const hasLeft = isGraceful || entry.member.status === 'leaving';
     entry.member = memberOf(node, hasLeft ? 'left' : 'failed');
     this.#emit({ type: hasLeft ? 'leave' : 'failed', member: entry.member });
     if (entry.isPruned) this.#prune(entry, nowMs);
@@ -97,38 +92,30 @@ export class Roster {
     const entry = this.#entries.get(intent.node);
     if (entry === undefined) return this.#intents.add(intent, nowMs);
     const isNew = intent.time > entry.statusTime;
-    if (intent.type === 'leave-intent') return this.#leaveIntent(entry, intent, isNew, nowMs);
     if (!isNew) return false;
     entry.statusTime = intent.time;
+    if (intent.type === 'leave-intent') return this.#leaveIntent(entry, intent, nowMs);
     entry.isPruned = false;
     if (entry.member.status === 'leaving') setStatus(entry, 'alive');
     return true;
   }
 
-  /** Removes members whose timeout has passed, and returns their names. */
-  reap(nowMs: number, { reconnectTimeoutMs, tombstoneTimeoutMs, recentIntentMs }: RosterTimeouts): string[] {
+  /** Removes members whose timeout has passed. */
+  reap(nowMs: number, { reconnectTimeoutMs, tombstoneTimeoutMs, recentIntentMs }: SerfTiming): void {
     this.#intents.reap(nowMs, recentIntentMs);
-    const reaped: string[] = [];
-    for (const [name, { member, goneMs }] of this.#entries) {
+    for (const { member, goneMs } of this.#entries.values()) {
       const { status } = member;
       if (status !== 'failed' && status !== 'left') continue;
       const timeoutMs = advertisedTimeoutMs(member) ?? (status === 'failed' ? reconnectTimeoutMs : tombstoneTimeoutMs);
-      if (nowMs - goneMs > timeoutMs && this.erase(name)) reaped.push(name);
+      if (nowMs - goneMs > timeoutMs) this.#erase(member);
     }
-    return reaped;
   }
 
-  erase(name: string): boolean {
-    const entry = this.#entries.get(name);
-    if (entry === undefined || !this.#entries.delete(name)) return false;
-    this.#emit({ type: 'reap', member: entry.member });
-    return true;
+  #erase(member: Member): void {
+    if (this.#entries.delete(member.name)) this.#emit({ type: 'reap', member });
   }
 
-  #leaveIntent(entry: Entry, intent: LeaveIntent, isNew: boolean, nowMs: number): boolean {
-    if (!isNew) return false;
-    const { time, prune } = intent;
-    entry.statusTime = time;
+  #leaveIntent(entry: Entry, { prune }: LeaveIntent, nowMs: number): true {
     if (entry.member.status === 'alive') setStatus(entry, 'leaving');
     else if (entry.member.status === 'failed') {
       setStatus(entry, 'left');
@@ -141,10 +128,10 @@ export class Roster {
     return true;
   }
 
-  #prune({ member: { name }, statusTime }: Entry, nowMs: number): void {
-    this.erase(name);
+  #prune({ member, statusTime }: Entry, nowMs: number): void {
+    this.#erase(member);
     // Remember the intent: older intents about this member still circulate and must not count as new.
-    this.#intents.add({ type: 'leave-intent', time: statusTime, node: name, prune: true }, nowMs);
+    this.#intents.add({ type: 'leave-intent', time: statusTime, node: member.name, prune: true }, nowMs);
   }
 }
 
@@ -167,12 +154,12 @@ function setStatus(entry: Entry, status: MemberStatus): void {
  * interval, with a probability that grows with the share of failed members. Together the pool tries each failed member about once per
  * interval.
  */
-export function memberToReconnect(roster: Roster, random: Random): string | undefined {
-  const failed = roster.withStatus('failed');
+export function memberToReconnect(members: MemberList, random: Random): string | undefined {
+  const failed = members.withStatus('failed');
   if (failed.length === 0) return undefined;
-  const alive = Math.max(1, roster.count('alive'));
+  const alive = Math.max(1, members.count('alive'));
   if (random.float() > failed.length / alive) return undefined;
-  return failed[randomInteger(random, failed.length)]?.address;
+  return randomItem(random, failed)?.address;
 }
 
 interface Remembered {

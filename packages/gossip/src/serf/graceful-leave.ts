@@ -4,29 +4,29 @@
  * present -> announcing (the leave intent spreads) -> leaving (SWIM's leave message spreads) -> lingering (the sockets stay open for
  * delayed messages) -> gone
  */
-export type DepartureStep = 'present' | 'announcing' | 'leaving' | 'lingering' | 'gone';
+export type LeaveStep = 'present' | 'announcing' | 'leaving' | 'lingering' | 'gone';
 
-export interface DepartureActions {
+export interface LeaveActions {
   isIntentSent(): boolean;
   isLeaveSent(): boolean;
   broadcastLeave(nowMs: number): void;
   hasOtherMembers(): boolean;
 }
 
-export class Departure {
+export class GracefulLeave {
   readonly #broadcastTimeoutMs: number;
   readonly #lingerMs: number;
-  readonly #actions: DepartureActions;
-  #step: DepartureStep = 'present';
+  readonly #actions: LeaveActions;
+  #step: LeaveStep = 'present';
   #untilMs = Infinity;
 
-  constructor(broadcastTimeoutMs: number, lingerMs: number, actions: DepartureActions) {
+  constructor(broadcastTimeoutMs: number, lingerMs: number, actions: LeaveActions) {
     this.#broadcastTimeoutMs = broadcastTimeoutMs;
     this.#lingerMs = lingerMs;
     this.#actions = actions;
   }
 
-  get step(): DepartureStep {
+  get step(): LeaveStep {
     return this.#step;
   }
 
@@ -53,7 +53,7 @@ export class Departure {
     return true;
   }
 
-  #enter(step: DepartureStep, nowMs: number, forMs: number): void {
+  #enter(step: LeaveStep, nowMs: number, forMs: number): void {
     this.#step = step;
     this.#untilMs = nowMs + forMs;
   }
