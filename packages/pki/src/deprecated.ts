@@ -7,20 +7,26 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   buildHostCertificate,
   /** @deprecated Only Lictor's own packages need this. */
+  type HostCertificateOptions,
+} from './certificate/build.ts';
+export {
+  /** @deprecated Only Lictor's own packages need this. */
   caCommonName,
+} from './certificate/names.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   certificateFingerprint,
   /** @deprecated Only Lictor's own packages need this. */
   formatSerial,
   /** @deprecated Only Lictor's own packages need this. */
-  type HostCertificateOptions,
-  /** @deprecated Only Lictor's own packages need this. */
   MAX_CERTIFICATE_BYTES,
+} from './certificate/parse.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   permitsDnsName,
   /** @deprecated Only Lictor's own packages need this. */
   permittedDomainsOf,
-} from './certificate/index.ts';
+} from './certificate/name-constraints.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   formatIp,
@@ -32,12 +38,10 @@ export {
   MAX_CSR_BYTES,
   /** @deprecated Servers sign no intermediates of other CAs. */
   verifyIntermediateCsr,
-} from './csr/index.ts';
+} from './csr/csr.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   colonHex,
-  /** @deprecated Use `Buffer.from(text.replaceAll(':', ''), 'hex')`. */
-  parseColonHex,
 } from './hex.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
@@ -52,21 +56,23 @@ export {
   keyInfo,
   /** @deprecated Only Lictor's own packages need this. */
   publicKeyOf,
-} from './keys/index.ts';
+} from './keys/keys.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   decodePem,
   /** @deprecated Only Lictor's own packages need this. */
   type PemBlock,
-} from './pem/index.ts';
+} from './pem/pem.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   BUILTIN_PROVIDER,
+} from './provider/builtin/provider.ts';
+export {
   /** @deprecated Only Lictor's own packages need this. */
   type BuiltinCaConfig,
   /** @deprecated Only Lictor's own packages need this. */
   parseBuiltinCaConfig,
-} from './provider/index.ts';
+} from './provider/builtin/config.ts';
 export {
   /** @deprecated Only Lictor's own packages need this. */
   DEFAULT_PARTITION,
@@ -74,10 +80,20 @@ export {
   maybeParseSpiffeId,
   /** @deprecated Only Lictor's own packages need this. */
   sameSpiffeId,
-} from './spiffe/index.ts';
+} from './spiffe/spiffe.ts';
 export {
   /** @deprecated Renamed to `PeerRefusalCode`. */
   type PeerRefusalCode as Refusal,
   /** @deprecated Only Lictor's own packages need this. */
   REFUSALS,
-} from './verify/index.ts';
+} from './verify/types.ts';
+
+/**
+ * Decodes colon-separated or plain hex; undefined for any other text.
+ * @deprecated Use `Buffer.from(text.replaceAll(':', ''), 'hex')`.
+ */
+export function parseColonHex(text: string): Buffer | undefined {
+  const plain = text.replaceAll(':', '');
+  if (plain.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(plain)) return undefined;
+  return Buffer.from(plain, 'hex');
+}

@@ -38,3 +38,13 @@ export class SpiffeIdError extends PkiError {
     super('invalid-spiffe-id', message);
   }
 }
+
+export function invalidConfig(message: string): PkiError {
+  return new PkiError('invalid-config', message);
+}
+
+/** Returns what a provider has only once it is configured or has a root. @throws PkiError not-initialized */
+export function initialized<Value>(value: Value | undefined): Value {
+  if (value === undefined) throw new PkiError('not-initialized', 'provider not initialized');
+  return value;
+}

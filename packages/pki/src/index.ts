@@ -6,33 +6,27 @@ export {
   type CrossSignedOptions,
   type ExtKeyUsage,
   type IntermediateOptions,
-  type KeyUsage,
   type LeafOptions,
-  parseCertificate,
-  type ParsedCertificate,
   type RootOptions,
   type Signer,
-  type SubjectAltNames,
-} from './certificate/index.ts';
-export { type CertificateRequest, createCsr, type CsrAllowance, type CsrOptions, parseCsr, verifyCsr } from './csr/index.ts';
+} from './certificate/build.ts';
+export type { KeyUsage } from './certificate/extensions.ts';
+export { parseCertificate, type ParsedCertificate } from './certificate/parse.ts';
+export type { SubjectAltNames } from './certificate/san.ts';
+export { type CertificateRequest, createCsr, type CsrAllowance, type CsrOptions, parseCsr, verifyCsr } from './csr/csr.ts';
 export { PkiError, type PkiErrorCode, SpiffeIdError } from './errors.ts';
-export { generatePrivateKey, type KeyInfo, type KeyType, parsePrivateKey, type PrivateKey } from './keys/index.ts';
-export { encodePem, splitPemBundle } from './pem/index.ts';
+export { generatePrivateKey, type KeyInfo, type KeyType, parsePrivateKey, type PrivateKey } from './keys/keys.ts';
+export { encodePem, splitPemBundle } from './pem/pem.ts';
+export { type BuiltinCaDependencies, BuiltinCaProvider, type BuiltinCaRecord, type BuiltinCaStore } from './provider/builtin/provider.ts';
 export {
-  type BuiltinCaDependencies,
-  BuiltinCaProvider,
-  type BuiltinCaRecord,
-  type BuiltinCaStore,
   type CaProvider,
   type CaProviderFactory,
   type CaProviderOptions,
   type CaProviderState,
-  type CommonCaConfig,
   createCaProvider,
   type LeafSigningRequest,
-  parseCommonCaConfig,
-  type RawCaConfig,
-} from './provider/index.ts';
+} from './provider/provider.ts';
+export { type CommonCaConfig, parseCommonCaConfig, type RawCaConfig } from './provider/config.ts';
 export {
   type AgentSpiffeId,
   formatSpiffeId,
@@ -43,15 +37,8 @@ export {
   type SigningSpiffeId,
   type SpiffeId,
   trustDomainOf,
-} from './spiffe/index.ts';
-export {
-  type PeerRefusalCode,
-  type PeerVerification,
-  type RefusedPeer,
-  TrustBundle,
-  type TrustDomainRoots,
-  type VerifiedPeer,
-  verifyPeer,
-  type VerifyPeerOptions,
-} from './verify/index.ts';
+} from './spiffe/spiffe.ts';
+export type { PeerRefusalCode, PeerVerification, RefusedPeer, VerifiedPeer, VerifyPeerOptions } from './verify/types.ts';
+export { TrustBundle, type TrustDomainRoots } from './verify/trust-bundle.ts';
+export { verifyPeer } from './verify/verify-peer.ts';
 export * from './deprecated.ts';

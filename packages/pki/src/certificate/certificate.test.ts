@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeDer, Oid, write } from '../der/index.ts';
 import { PkiError } from '../errors.ts';
-import { generatePrivateKey, keyId, publicKeyOf, spkiDer } from '../keys/index.ts';
-import { decodeFirstPem } from '../pem/index.ts';
+import { generatePrivateKey, keyId, publicKeyOf, spkiDer } from '../keys/keys.ts';
+import { decodeFirstPem } from '../pem/pem.ts';
 import { createTestCa, TEST_CLUSTER_ID } from '../testing/index.ts';
 import { hasOpenssl, openssl } from '../testing/openssl.ts';
-import { buildCrossSigned, buildIntermediate } from './authority.ts';
-import { copiedExtension, keyUsageExtension, subjectAltNameExtension } from './extensions-write.ts';
+import { buildCrossSigned, buildIntermediate } from './build.ts';
+import { rawExtension, keyUsageExtension, subjectAltNameExtension } from './extensions-write.ts';
 import { caCommonName } from './names.ts';
 import { certificateFingerprint, formatSerial, parseCertificate } from './parse.ts';
 
@@ -137,7 +137,7 @@ describe.runIf(hasOpenssl)('certificates and openssl or Node', () => {
 describe('names in a certificate are read by type (CVE-2021-44531, CVE-2021-44532, CVE-2021-44533, Envoy CVE-2022-21656)', () => {
   const craft = async (names: write.DerValue): Promise<Buffer> => {
     const ca = await createTestCa();
-    const san = copiedExtension(Oid.subjectAltName, true, encodeDer(names));
+    const san = rawExtension(Oid.subjectAltName, true, encodeDer(names));
     return (await ca.craft([keyUsageExtension(['digitalSignature']), san])).certDer;
   };
 

@@ -1,5 +1,5 @@
 import { encodeDer, Oid, write } from '../der/index.ts';
-import { KEY_USAGES, type KeyUsage } from './key-usage.ts';
+import { KEY_USAGES, type KeyUsage } from './extensions.ts';
 import { encodeSubjectAltNames, type SubjectAltNames } from './san.ts';
 
 /** The tag of a DNS name in a GeneralName. */
@@ -47,16 +47,12 @@ export function subjectAltNameExtension(names: Partial<SubjectAltNames>, critica
   return extension(Oid.subjectAltName, critical, encodeSubjectAltNames(names));
 }
 
-/** An extension copied unchanged from another certificate. */
-export function copiedExtension(oid: string, critical: boolean, value: Uint8Array): write.DerValue {
-  return extensionOf(oid, critical, value);
-}
-
 function extension(oid: string, critical: boolean, value: write.DerValue): write.DerValue {
-  return extensionOf(oid, critical, encodeDer(value));
+  return rawExtension(oid, critical, encodeDer(value));
 }
 
-function extensionOf(oid: string, critical: boolean, value: Uint8Array): write.DerValue {
+/** An extension whose value is encoded already, such as one of another certificate. */
+export function rawExtension(oid: string, critical: boolean, value: Uint8Array): write.DerValue {
   const flag = critical ? [write.boolean(true)] : [];
   return write.sequence(write.oid(oid), ...flag, write.octetString(value));
 }

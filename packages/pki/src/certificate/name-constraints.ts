@@ -17,15 +17,12 @@ export function permittedDomainsOf(ca: ParsedCertificate): readonly string[] | u
   if (permitted === undefined) return undefined;
   const reader = new DerReader(permitted.content);
   const domains: string[] = [];
-  let isOfDomains = false;
   for (let count = 0; !reader.isAtEnd; count++) {
     if (count === MAX_DOMAINS) throw malformed('too many name constraints');
     const { tag, content } = reader.enter(Tag.sequence).readAny();
-    if (tag !== DNS_NAME) continue;
-    isOfDomains = true;
-    domains.push(content.toString('latin1'));
+    if (tag === DNS_NAME) domains.push(content.toString('latin1'));
   }
-  return isOfDomains ? domains : undefined;
+  return domains.length > 0 ? domains : undefined;
 }
 
 /**

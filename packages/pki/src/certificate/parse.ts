@@ -14,28 +14,18 @@ import {
 } from '../der/index.ts';
 import { PkiError } from '../errors.ts';
 import { colonHex } from '../hex.ts';
-import { readAlgorithm } from '../keys/index.ts';
-import { decodeFirstPem } from '../pem/index.ts';
+import { readAlgorithm } from '../keys/signature.ts';
+import { decodeFirstPem } from '../pem/pem.ts';
 import { type Extensions, NO_EXTENSIONS, parseExtensions } from './extensions.ts';
-import type { KeyUsage } from './key-usage.ts';
 import type { SubjectAltNames } from './san.ts';
 
 /** Larger certificates are rejected without parsing. Those of a mesh are far smaller. */
 export const MAX_CERTIFICATE_BYTES = 64 * 1024;
 
 /** The decoded fields of a certificate. Names are lists by type, never text with separators. */
-export interface ParsedCertificate extends Omit<SubjectAltNames, 'otherNames'> {
-  readonly otherNames: number;
-  readonly isCa: boolean;
-  readonly pathLength?: number;
-  /** Null when the extension is absent. */
-  readonly keyUsage: readonly KeyUsage[] | null;
-  /** `serverAuth`, `clientAuth` or dotted OIDs; null when the extension is absent. */
-  readonly extKeyUsage: readonly string[] | null;
+export interface ParsedCertificate extends SubjectAltNames, Omit<Extensions, 'names' | 'raw'> {
   /** Lower-case hex, two digits a byte, no separator. */
   readonly serialHex: string;
-  readonly subjectKeyId?: Buffer;
-  readonly authorityKeyId?: Buffer;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   /** The DER of the subject, for comparing and copying. */
@@ -79,18 +69,12 @@ function readBody(body: DerReader, outerAlgorithm: string, raw: Buffer): ParsedC
   body.readOptional(contextTag(2));
   const wrapped = body.readOptional(contextConstructedTag(3));
   body.end();
-  const extensions =
-    wrapped === undefined ? NO_EXTENSIONS : parseExtensions(new DerReader(readSingle(wrapped.content, Tag.sequence).content));
-  const { names, isCa, pathLength, keyUsage, extKeyUsage, subjectKeyId, authorityKeyId } = extensions;
+  const extensions = wrapped === undefined ? NO_EXTENSIONS : parseExtensions(enterSingle(wrapped.content));
+  const { names, raw: _raw, ...decoded } = extensions;
   return {
     ...names,
-    isCa,
-    ...(pathLength === undefined ? {} : { pathLength }),
-    keyUsage,
-    extKeyUsage,
+    ...decoded,
     serialHex: serial.toString('hex'),
-    ...(subjectKeyId === undefined ? {} : { subjectKeyId }),
-    ...(authorityKeyId === undefined ? {} : { authorityKeyId }),
     notBeforeMs,
     notAfterMs,
     subject,
@@ -105,8 +89,7 @@ function readBody(body: DerReader, outerAlgorithm: string, raw: Buffer): ParsedC
 /** Requires version 3, because only it has extensions, and the identity is in the SAN extension. */
 function readVersion(body: DerReader): void {
   const wrapped = body.readOptional(contextConstructedTag(0));
-  if (wrapped === undefined) throw new PkiError('invalid-certificate', 'certificate is not X.509 version 3');
-  if (decodeSmallInteger(readSingle(wrapped.content, Tag.integer).content) !== 2) {
+  if (wrapped === undefined || decodeSmallInteger(readSingle(wrapped.content, Tag.integer).content) !== 2) {
     throw new PkiError('invalid-certificate', 'certificate is not X.509 version 3');
   }
 }

@@ -1,16 +1,15 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { basicConstraintsExtension, copiedExtension, keyUsageExtension, subjectAltNameExtension } from '../certificate/extensions-write.ts';
+import { basicConstraintsExtension, rawExtension, keyUsageExtension, subjectAltNameExtension } from '../certificate/extensions-write.ts';
 import { commonName } from '../certificate/names.ts';
 import { encodeDer, Oid, write } from '../der/index.ts';
 import { PkiError } from '../errors.ts';
-import { generatePrivateKey, type PrivateKey, publicKeyOf, signatureAlgorithm, signWith, spkiDer } from '../keys/index.ts';
-import { decodeFirstPem, encodePem } from '../pem/index.ts';
-import type { SpiffeId } from '../spiffe/index.ts';
+import { generatePrivateKey, type PrivateKey, publicKeyOf, spkiDer } from '../keys/keys.ts';
+import { signatureAlgorithm, signWith } from '../keys/signature.ts';
+import { decodeFirstPem, encodePem } from '../pem/pem.ts';
+import type { SpiffeId } from '../spiffe/spiffe.ts';
 import { hasOpenssl, openssl } from '../testing/openssl.ts';
-import { createCsr } from './create.ts';
-import { MAX_CSR_BYTES, parseCsr } from './parse.ts';
-import { verifyCsr, verifyIntermediateCsr } from './verify.ts';
+import { createCsr, MAX_CSR_BYTES, parseCsr, verifyCsr, verifyIntermediateCsr } from './csr.ts';
 
 const URI = 'spiffe://td.consul/ns/default/dc/dc1/svc/web';
 const WEB: SpiffeId = {
@@ -108,7 +107,7 @@ describe('the verification of a request (CVE-2022-40716)', () => {
       write.contextPrimitive(6, Buffer.from(URI)),
       write.contextConstructed(0, write.oid('1.2.3'), write.contextConstructed(0, write.utf8String('x'))),
     );
-    expect(() => verify(craft([copiedExtension(Oid.subjectAltName, true, encodeDer(names))]))).toThrow('of a type that is not allowed');
+    expect(() => verify(craft([rawExtension(Oid.subjectAltName, true, encodeDer(names))]))).toThrow('of a type that is not allowed');
   });
 
   it('rejects a second SAN extension and a second extension request', () => {
@@ -127,7 +126,7 @@ describe('the verification of a request (CVE-2022-40716)', () => {
 
   it('rejects unknown extensions and attributes', () => {
     const san = subjectAltNameExtension({ uris: [URI] }, true);
-    const nameConstraints = copiedExtension('2.5.29.30', true, encodeDer(write.sequence()));
+    const nameConstraints = rawExtension('2.5.29.30', true, encodeDer(write.sequence()));
     expect(() => verify(craft([san, nameConstraints]))).toThrow('extension that is not allowed: 2.5.29.30');
     const challenge = write.sequence(write.oid('1.2.840.113549.1.9.7'), write.set(write.utf8String('secret')));
     expect(() => verify(craft([san], { attributes: [challenge] }))).toThrow('attribute that is not allowed');
@@ -142,7 +141,7 @@ describe('the verification of a request (CVE-2022-40716)', () => {
 
   it.each([`${URI}\u0000.evil`, `${URI}\n`, 'spiffe://td.consul/ns/default/dc/dc1/svc/wéb'])('rejects the URI %j', (uri) => {
     const names = write.sequence(write.contextPrimitive(6, Buffer.from(uri, 'latin1')));
-    expect(() => verify(craft([copiedExtension(Oid.subjectAltName, true, encodeDer(names))]))).toThrow('printable ASCII');
+    expect(() => verify(craft([rawExtension(Oid.subjectAltName, true, encodeDer(names))]))).toThrow('printable ASCII');
   });
 });
 

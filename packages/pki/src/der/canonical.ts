@@ -1,6 +1,5 @@
 import asn1 from 'node-forge/lib/asn1.js';
-import { DerReader, malformed } from './reader.ts';
-import { isConstructed } from './tags.ts';
+import { DerReader, isConstructed, malformed } from './reader.ts';
 
 /** The nesting limit. Certificates and requests have about nine levels. */
 const MAX_DEPTH = 16;

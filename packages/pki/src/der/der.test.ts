@@ -2,8 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PkiError } from '../errors.ts';
 import { checkCanonical } from './canonical.ts';
-import { DerReader, readSingle } from './reader.ts';
-import { Tag } from './tags.ts';
+import { DerReader, readSingle, Tag } from './reader.ts';
 import { decodeBoolean, decodeNamedBits, decodeOid, decodeTime, decodeUnsigned } from './values.ts';
 import * as write from './writer.ts';
 

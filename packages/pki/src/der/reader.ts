@@ -1,5 +1,20 @@
 import { PkiError } from '../errors.ts';
-import { Tag } from './tags.ts';
+
+/** The identifier octets (X.690) that occur in certificates and requests. */
+export const Tag = {
+  boolean: 0x01,
+  integer: 0x02,
+  bitString: 0x03,
+  octetString: 0x04,
+  oid: 0x06,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
+  sequence: 0x30,
+  set: 0x31,
+} as const;
+
+const CONTEXT = 0x80;
+const CONSTRUCTED = 0x20;
 
 /** One element (tag, length and value). `content` and `raw` are views of the input. */
 export interface DerElement {
@@ -97,4 +112,18 @@ export function enterSingle(bytes: Buffer, tag: number = Tag.sequence): DerReade
 
 export function malformed(what: string): PkiError {
   return new PkiError('invalid-der', `malformed DER: ${what}`);
+}
+
+/** `[number] IMPLICIT` of a primitive type. */
+export function contextTag(number: number): number {
+  return CONTEXT | number;
+}
+
+/** `[number]` around or instead of a constructed type. */
+export function contextConstructedTag(number: number): number {
+  return CONTEXT | CONSTRUCTED | number;
+}
+
+export function isConstructed(tag: number): boolean {
+  return (tag & CONSTRUCTED) !== 0;
 }

@@ -1,5 +1,4 @@
-import { type DerElement, malformed } from './reader.ts';
-import { Tag } from './tags.ts';
+import { type DerElement, malformed, Tag } from './reader.ts';
 
 const MAX_OID_BYTES = 64;
 const MAX_INTEGER_BYTES = 32;

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { maybeParseJson } from '@lictor/base';
 
 /** A key with which the signatures of JWTs are verified. */
 export interface JwtKey {
@@ -32,7 +33,7 @@ const CURVES = [
  * @throws Error, whose message never has any of the content
  */
 export function readKeySet(text: string): readonly JwtKey[] {
-  const document = parseObject(text);
+  const document = membersOf(maybeParseJson(text));
   const listed = Array.isArray(document['keys']) ? (document['keys'] as readonly unknown[]) : keysOfCertificates(document);
   if (listed === undefined) throw new Error('the content is not a JSON Web Key Set');
   if (listed.length > MAX_KEYS) throw new Error(`the key set has more than ${MAX_KEYS} keys`);
@@ -41,15 +42,6 @@ export function readKeySet(text: string): readonly JwtKey[] {
     if (jwk === undefined || Object.values(jwk).includes('')) return [];
     return [{ id: textOf(key['kid']), algorithm: textOf(key['alg']), jwk }];
   });
-}
-
-function parseObject(text: string): Members {
-  try {
-    return membersOf(JSON.parse(text));
-  } catch {
-    // The parser's message would quote the content, which may be a shared secret.
-    return {};
-  }
 }
 
 /** Reads a document of PEM certificates by key ID. The result is undefined unless every member is a certificate. */

@@ -2,7 +2,7 @@ import { createHash, createPublicKey } from 'node:crypto';
 import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { PkiError } from '../errors.ts';
-import { generatePrivateKey, keyId, keyInfo, parsePrivateKey, publicKeyOf } from './private-key.ts';
+import { generatePrivateKey, keyId, keyInfo, parsePrivateKey, publicKeyOf } from './keys.ts';
 import { signWith, verifySignature } from './signature.ts';
 
 describe('private keys', () => {

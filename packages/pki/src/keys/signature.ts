@@ -1,6 +1,6 @@
 import { type KeyObject, sign, verify } from 'node:crypto';
 import { type DerReader, decodeOid, Oid, Tag, write } from '../der/index.ts';
-import type { KeyType, PrivateKey } from './types.ts';
+import type { KeyType, PrivateKey } from './keys.ts';
 
 interface Algorithm {
   readonly keyType: KeyType;

@@ -1,6 +1,6 @@
 import { decode, DecodeError, formatDuration, schema } from '@lictor/protocol/internal';
-import { PkiError } from '../errors.ts';
-import { DEFAULT_KEY_BITS, DEFAULT_KEY_TYPE, EC_KEY_BITS, type KeyType, RSA_KEY_BITS } from '../keys/index.ts';
+import { invalidConfig } from '../errors.ts';
+import { DEFAULT_KEY_BITS, DEFAULT_KEY_TYPE, EC_KEY_BITS, type KeyType, RSA_KEY_BITS } from '../keys/keys.ts';
 
 /** A provider's configuration from a client or file. Keys have any casing: `LeafCertTTL` or `leaf_cert_ttl`. */
 export type RawCaConfig = Readonly<Record<string, unknown>>;
@@ -72,7 +72,7 @@ export function decodeCaConfig<T>(fields: schema.Schema<T>, raw: RawCaConfig): T
   try {
     return decode(fields, raw, { weak: true });
   } catch (error) {
-    if (error instanceof DecodeError) throw invalid(`error decoding config: ${error.message}`);
+    if (error instanceof DecodeError) throw invalidConfig(`error decoding config: ${error.message}`);
     throw error;
   }
 }
@@ -80,32 +80,28 @@ export function decodeCaConfig<T>(fields: schema.Schema<T>, raw: RawCaConfig): T
 function checkTtls(config: Pick<CommonCaConfig, 'leafCertTtlMs' | 'intermediateCertTtlMs' | 'rootCertTtlMs'>): void {
   const { leafCertTtlMs: leaf, intermediateCertTtlMs: intermediate, rootCertTtlMs: root } = config;
   if (root < intermediate) {
-    throw invalid(
+    throw invalidConfig(
       'root cert TTL is set and is not greater than intermediate cert ttl. ' +
         `root cert ttl: ${formatDuration(root)}, intermediate cert ttl: ${formatDuration(intermediate)}`,
     );
   }
-  if (leaf < MIN_LEAF_TTL_MS) throw invalid(`leaf cert TTL must be greater or equal than ${formatDuration(MIN_LEAF_TTL_MS)}`);
-  if (leaf > MAX_LEAF_TTL_MS) throw invalid(`leaf cert TTL must be less than ${formatDuration(MAX_LEAF_TTL_MS)}`);
+  if (leaf < MIN_LEAF_TTL_MS) throw invalidConfig(`leaf cert TTL must be greater or equal than ${formatDuration(MIN_LEAF_TTL_MS)}`);
+  if (leaf > MAX_LEAF_TTL_MS) throw invalidConfig(`leaf cert TTL must be less than ${formatDuration(MAX_LEAF_TTL_MS)}`);
   if (intermediate < MIN_INTERMEDIATE_TTL_HOURS * HOUR_MS) {
-    throw invalid(`Intermediate Cert TTL must be greater or equal than ${MIN_INTERMEDIATE_TTL_HOURS}h`);
+    throw invalidConfig(`Intermediate Cert TTL must be greater or equal than ${MIN_INTERMEDIATE_TTL_HOURS}h`);
   }
   if (intermediate < 3 * leaf) {
-    throw invalid(`Intermediate Cert TTL must be greater or equal than 3 * LeafCertTTL (>=${formatDuration(3 * leaf)}).`);
+    throw invalidConfig(`Intermediate Cert TTL must be greater or equal than 3 * LeafCertTTL (>=${formatDuration(3 * leaf)}).`);
   }
 }
 
 /** The type and size of keys are checked even with `SkipValidate`, which only disables the checks of lifetimes. */
 function checkKey(type: string, bits: number): KeyType {
   if (type === 'ec') {
-    if (!EC_KEY_BITS.includes(bits)) throw invalid(`EC key length must be one of (${EC_KEY_BITS.join(', ')}) bits`);
+    if (!EC_KEY_BITS.includes(bits)) throw invalidConfig(`EC key length must be one of (${EC_KEY_BITS.join(', ')}) bits`);
     return 'ec';
   }
-  if (type !== 'rsa') throw invalid("private key type must be either 'ec' or 'rsa'");
-  if (!RSA_KEY_BITS.includes(bits)) throw invalid('RSA key length must be 2048 or 4096 bits');
+  if (type !== 'rsa') throw invalidConfig("private key type must be either 'ec' or 'rsa'");
+  if (!RSA_KEY_BITS.includes(bits)) throw invalidConfig('RSA key length must be 2048 or 4096 bits');
   return 'rsa';
-}
-
-function invalid(message: string): PkiError {
-  return new PkiError('invalid-config', message);
 }

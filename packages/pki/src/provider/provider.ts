@@ -1,7 +1,7 @@
-import type { ParsedCertificate } from '../certificate/index.ts';
-import type { CertificateRequest } from '../csr/index.ts';
-import { PkiError } from '../errors.ts';
-import type { SpiffeId } from '../spiffe/index.ts';
+import type { ParsedCertificate } from '../certificate/parse.ts';
+import type { CertificateRequest } from '../csr/csr.ts';
+import { invalidConfig } from '../errors.ts';
+import type { SpiffeId } from '../spiffe/spiffe.ts';
 import type { RawCaConfig } from './config.ts';
 
 /**
@@ -125,7 +125,6 @@ const OTHER_PROVIDERS: ReadonlySet<string> = new Set(['vault', 'aws-pca']);
 export function createCaProvider(factories: ReadonlyMap<string, CaProviderFactory>, name: string): CaProvider {
   const factory = factories.get(name);
   if (factory !== undefined) return factory();
-  if (OTHER_PROVIDERS.has(name))
-    throw new PkiError('invalid-config', `CA provider ${JSON.stringify(name)} is not available in this version`);
-  throw new PkiError('invalid-config', `unknown CA provider ${JSON.stringify(name)}`);
+  if (OTHER_PROVIDERS.has(name)) throw invalidConfig(`CA provider ${JSON.stringify(name)} is not available in this version`);
+  throw invalidConfig(`unknown CA provider ${JSON.stringify(name)}`);
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SpiffeIdError } from '../errors.ts';
-import { formatSpiffeId, maybeParseSpiffeId, parseSpiffeId, sameSpiffeId, type SpiffeId, trustDomainOf } from './index.ts';
+import { formatSpiffeId, maybeParseSpiffeId, parseSpiffeId, sameSpiffeId, type SpiffeId, trustDomainOf } from './spiffe.ts';
 
 const TD = '5120c63b-2dc6-0cdd-815e-04c5f4a7715b.consul';
 

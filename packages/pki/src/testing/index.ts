@@ -10,6 +10,6 @@ export {
   leafExtKeyUsageExtension,
   subjectAltNameExtension,
 } from '../certificate/extensions-write.ts';
-export { LEAF_KEY_USAGE } from '../certificate/key-usage.ts';
-export { signerKeyId } from '../certificate/authority.ts';
+export { LEAF_KEY_USAGE } from '../certificate/extensions.ts';
+export { signerKeyId } from '../certificate/build.ts';
 export { hasOpenssl, openssl } from './openssl.ts';

@@ -1,4 +1,4 @@
-import type { BuiltinCaRecord, BuiltinCaStore } from '../provider/index.ts';
+import type { BuiltinCaRecord, BuiltinCaStore } from '../provider/builtin/provider.ts';
 
 /** The built-in provider's store in memory. */
 export class MemoryCaStore implements BuiltinCaStore {

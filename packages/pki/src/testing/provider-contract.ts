@@ -2,14 +2,16 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { systemClock } from '@lictor/base/system';
 import { FakeClock } from '@lictor/base/testing';
-import { parseCertificate } from '../certificate/index.ts';
-import { createCsr, parseCsr } from '../csr/index.ts';
+import { parseCertificate } from '../certificate/parse.ts';
+import { createCsr, parseCsr } from '../csr/csr.ts';
 import { PkiError } from '../errors.ts';
-import { generatePrivateKey } from '../keys/index.ts';
-import { decodePem, splitPemBundle } from '../pem/index.ts';
-import type { CaProvider, CaProviderState, RawCaConfig } from '../provider/index.ts';
-import { formatSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/index.ts';
-import { TrustBundle, verifyPeer } from '../verify/index.ts';
+import { generatePrivateKey } from '../keys/keys.ts';
+import { decodePem, splitPemBundle } from '../pem/pem.ts';
+import type { RawCaConfig } from '../provider/config.ts';
+import type { CaProvider, CaProviderState } from '../provider/provider.ts';
+import { formatSpiffeId, parseSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/spiffe.ts';
+import { TrustBundle } from '../verify/trust-bundle.ts';
+import { verifyPeer } from '../verify/verify-peer.ts';
 import { TEST_CLUSTER_ID } from './test-ca.ts';
 
 /** Creates the providers under test. Each case gets a new harness, whose CA should have no root yet. */
@@ -36,14 +38,7 @@ export interface ContractCase {
 
 const HOUR_MS = 3600_000;
 const TRUST_DOMAIN = trustDomainOf(TEST_CLUSTER_ID);
-const WEB: SpiffeId = {
-  kind: 'service',
-  trustDomain: TRUST_DOMAIN,
-  partition: 'default',
-  namespace: 'default',
-  datacenter: 'dc1',
-  service: 'web',
-};
+const WEB = parseSpiffeId(`spiffe://${TRUST_DOMAIN}/ns/default/dc/dc1/svc/web`);
 const SIGNING: SpiffeId = { kind: 'signing', trustDomain: TRUST_DOMAIN };
 
 /**

@@ -1,11 +1,11 @@
-import { buildCertificate } from '../certificate/build.ts';
+import { buildLeaf, buildRoot, issueCertificate, type Signer } from '../certificate/build.ts';
 import { EMPTY_NAME } from '../certificate/names.ts';
-import { buildLeaf, buildRoot, parseCertificate, type Signer } from '../certificate/index.ts';
+import { parseCertificate } from '../certificate/parse.ts';
 import { write } from '../der/index.ts';
-import { generatePrivateKey, type KeyType, type PrivateKey, publicKeyOf, spkiDer } from '../keys/index.ts';
-import { decodeFirstPem } from '../pem/index.ts';
-import { DEFAULT_PARTITION, type ServiceSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/index.ts';
-import { TrustBundle } from '../verify/index.ts';
+import { generatePrivateKey, type KeyType, type PrivateKey, publicKeyOf, spkiDer } from '../keys/keys.ts';
+import { decodeFirstPem } from '../pem/pem.ts';
+import { DEFAULT_PARTITION, type ServiceSpiffeId, type SpiffeId, trustDomainOf } from '../spiffe/spiffe.ts';
+import { TrustBundle } from '../verify/trust-bundle.ts';
 
 export const TEST_CLUSTER_ID = '11111111-2222-3333-4444-555555555555';
 const DAY_MS = 24 * 3600_000;
@@ -92,15 +92,8 @@ export async function createTestCa(options: TestCaOptions = {}): Promise<TestCa>
     },
     craft: async (extensions, leaf = {}) => {
       const leafKey = await generatePrivateKey();
-      const fields = {
-        serial: serial++,
-        issuer: write.encoded(signer.certificate.subject),
-        subject: EMPTY_NAME,
-        spki: spkiDer(publicKeyOf(leafKey)),
-        extensions,
-        ...validity(leaf),
-      };
-      return finish(buildCertificate(fields, key), leafKey);
+      const fields = { signer, serial: serial++, ...validity(leaf) };
+      return finish(issueCertificate(fields, EMPTY_NAME, spkiDer(publicKeyOf(leafKey)), extensions), leafKey);
     },
   };
 }

@@ -1,12 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeCertificates, readCertificates } from './certificates.ts';
-import { TlsFileError } from './error.ts';
-import { describeLack } from './file-content.ts';
-import { findPemSections } from './pem-sections.ts';
-import { readTlsFile, unreadable } from './read-file.ts';
+import { encodeCertificates, isValidAt, readCertificates } from './certificates.ts';
+import { describeMissingPem, findPemSections } from './pem-sections.ts';
+import { readTlsFile, TlsFileError, unreadable } from './read-file.ts';
 import type { TlsFiles } from './types.ts';
-import { isValidAt } from './validity.ts';
 
 /** The limit for files in a folder of CAs. */
 const MAX_CA_FILES = 1_000;
@@ -44,7 +41,7 @@ function readCaFolder(folder: string, nowMs: number): Authorities {
   for (const file of filesOf(folder)) {
     const bytes = readTlsFile(file);
     if (!findPemSections(bytes).some(({ label }) => label === 'CERTIFICATE')) {
-      warnings.push(`${describeLack(file, bytes, 'certificate')}, so this file of the folder is passed over`);
+      warnings.push(`${describeMissingPem(file, bytes, 'certificate')}, so this file of the folder is passed over`);
       continue;
     }
     const found = readCaFile(file, nowMs);

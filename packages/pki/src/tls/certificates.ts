@@ -1,8 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { encodePem } from '../pem/index.ts';
-import { TlsFileError } from './error.ts';
-import { describeLack } from './file-content.ts';
-import { findPemSections, type PemSection } from './pem-sections.ts';
+import { encodePem } from '../pem/pem.ts';
+import { describeMissingPem, findPemSections, type PemSection } from './pem-sections.ts';
+import { TlsFileError } from './read-file.ts';
 
 /**
  * Reads the certificates of a PEM file in order. Keys and other text are ignored.
@@ -10,7 +9,7 @@ import { findPemSections, type PemSection } from './pem-sections.ts';
  */
 export function readCertificates(bytes: Uint8Array, file: string): readonly X509Certificate[] {
   const found = findPemSections(bytes).filter(({ label }) => label === 'CERTIFICATE');
-  if (found.length === 0) throw new TlsFileError(file, describeLack(file, bytes, 'certificate'));
+  if (found.length === 0) throw new TlsFileError(file, describeMissingPem(file, bytes, 'certificate'));
   return found.map((section) => readCertificate(section, file));
 }
 
@@ -34,4 +33,20 @@ export function encodeCertificates(certificates: readonly X509Certificate[]): st
 export function nameOf({ subject, subjectAltName }: X509Certificate): string {
   const name = /^CN=(.+)$/m.exec(subject ?? '')?.[1] ?? subjectAltName?.split(', ')[0]?.replace(/^(?:DNS|IP Address|URI):/, '');
   return name === undefined || name === '' ? 'a certificate without a name' : `the certificate of ${JSON.stringify(name)}`;
+}
+
+/** Warns about expired and not yet valid certificates. Peers reject them in the handshake, often without a helpful message. */
+export function validityWarnings(certificate: X509Certificate, file: string, nowMs: number): readonly string[] {
+  const { validFrom, validTo } = certificate;
+  // Node 20 has no `validFromDate`.
+  const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
+  const day = (ms: number): string => new Date(ms).toISOString();
+  if (nowMs > toMs) return [`${file}: the certificate of this agent has expired on ${day(toMs)}, and others refuse it`];
+  if (nowMs >= fromMs) return [];
+  const question = 'is the clock of this machine right?';
+  return [`${file}: the certificate of this agent is not yet valid, and others refuse it until ${day(fromMs)}: ${question}`];
+}
+
+export function isValidAt({ validFrom, validTo }: X509Certificate, nowMs: number): boolean {
+  return nowMs >= Date.parse(validFrom) && nowMs <= Date.parse(validTo);
 }

@@ -1,12 +1,10 @@
 export { type Authorities, loadCas } from './authorities.ts';
 export { encodeCertificates, readCertificates } from './certificates.ts';
-export { TlsFileError } from './error.ts';
+export { readTlsFile, TlsFileError } from './read-file.ts';
 export { describeHandshakeError } from './handshake-error.ts';
 export { type LoadedTls, loadTlsFiles } from './load.ts';
 export { readMachineCas, readMachineCasNow } from './machine-cas.ts';
-export { type Pair, type PairFiles, readPair } from './pair.ts';
-export { type FileKey, readPrivateKey } from './private-key.ts';
-export { readTlsFile } from './read-file.ts';
+export { type FileKey, type Pair, type PairFiles, readPair, readPrivateKey } from './pair.ts';
 export { buildSecureContext, secureContextOptions } from './secure-context.ts';
 export { type ServerIdentity, serverIdentity } from './server-identity.ts';
 export type { TlsFiles, TlsMaterial, TlsParameters } from './types.ts';

@@ -1,12 +1,11 @@
 import { messageOf } from '@lictor/base';
 import { Secret } from '@lictor/protocol/internal';
 import { loadCas } from './authorities.ts';
-import { TlsFileError } from './error.ts';
+import { validityWarnings } from './certificates.ts';
 import { chainWarnings, readPair } from './pair.ts';
-import { readTlsFile } from './read-file.ts';
+import { readTlsFile, TlsFileError } from './read-file.ts';
 import { buildSecureContext, secureContextOptions } from './secure-context.ts';
 import type { TlsFiles, TlsMaterial, TlsParameters } from './types.ts';
-import { validityWarnings } from './validity.ts';
 
 export interface LoadedTls {
   readonly material: TlsMaterial;

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { isShortage } from '@lictor/base';
+import { isShortage, runToEnd } from '@lictor/base';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -51,11 +51,7 @@ export function* readMachineCas(
 
 /** Runs `readMachineCas` without a pause. */
 export function readMachineCasNow(...where: Parameters<typeof readMachineCas>): readonly string[] | undefined {
-  const steps = readMachineCas(...where);
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) return value;
-  }
+  return runToEnd(readMachineCas(...where));
 }
 
 /** Skips links to files in the same folder: OpenSSL uses them to look up CAs, and the files themselves are read anyway. */

@@ -1,10 +1,15 @@
-import type { X509Certificate } from 'node:crypto';
-import type { Secret } from '@lictor/protocol/internal';
+import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
+import { Secret } from '@lictor/protocol/internal';
+import { KEY_ENCODINGS } from '../keys/keys.ts';
+import { encodePem } from '../pem/pem.ts';
 import { encodeCertificates, nameOf, readCertificates } from './certificates.ts';
-import { TlsFileError } from './error.ts';
-import { isKeyLabel } from './file-content.ts';
-import { findPemSections } from './pem-sections.ts';
-import { readPrivateKey } from './private-key.ts';
+import { describeMissingPem, findPemSections, isKeyLabel } from './pem-sections.ts';
+import { TlsFileError } from './read-file.ts';
+
+export interface FileKey {
+  readonly key: KeyObject;
+  readonly pem: Secret;
+}
 
 export interface PairFiles {
   readonly certFile: string;
@@ -56,4 +61,26 @@ function isSwapped(certBytes: Uint8Array, keyBytes: Uint8Array): boolean {
   const labelsOfKey = findPemSections(keyBytes).map(({ label }) => label);
   const hasCertificate = (labels: readonly string[]): boolean => labels.includes('CERTIFICATE');
   return labelsOfCert.some(isKeyLabel) && !hasCertificate(labelsOfCert) && hasCertificate(labelsOfKey) && !labelsOfKey.some(isKeyLabel);
+}
+
+/** Reads the first private key of a PEM file and ignores certificates. Errors never contain key material. @throws TlsFileError */
+export function readPrivateKey(bytes: Uint8Array, file: string): FileKey {
+  const section = findPemSections(bytes).find(({ label }) => isKeyLabel(label) && label !== 'OPENSSH PRIVATE KEY');
+  if (section === undefined) {
+    throw new TlsFileError(file, describeMissingPem(file, bytes, 'private key'));
+  }
+  const { label, line, der, hasEnd, isEncrypted } = section;
+  if (isEncrypted) {
+    const remedy = 'store it without one, e.g. by `openssl pkey -in FILE -out NEW`, and let only the agent read it';
+    throw new TlsFileError(file, `${file}: the private key is encrypted with a passphrase, which cannot be given here: ${remedy}`);
+  }
+  if (!hasEnd) throw new TlsFileError(file, `${file}:${line}: the private key has no end: the file is cut off, or half written`);
+  const type = KEY_ENCODINGS[label];
+  if (type === undefined) throw new TlsFileError(file, `${file}: keys of the kind "${label}" are not supported`);
+  try {
+    if (der !== undefined) return { key: createPrivateKey({ key: der, format: 'der', type }), pem: new Secret(encodePem(label, der)) };
+  } catch {
+    // OpenSSL's message does not help the user and might contain parts of the key.
+  }
+  throw new TlsFileError(file, `${file}:${line}: the private key is damaged`);
 }

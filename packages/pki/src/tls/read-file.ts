@@ -1,6 +1,23 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { messageOf } from '@lictor/base';
-import { TlsFileError } from './error.ts';
+import { errorCodeOf, messageOf } from '@lictor/base';
+import { PkiError } from '../errors.ts';
+
+/**
+ * A file cannot be used for TLS. The message names the file, the cause and, if there is one, the remedy. It never contains the file's
+ * content.
+ */
+export class TlsFileError extends PkiError {
+  override readonly name = 'TlsFileError';
+  readonly file: string;
+  /** True when the file cannot be read. It may be readable on another machine or for another user. */
+  readonly isUnreadable: boolean;
+
+  constructor(file: string, message: string, options: { readonly isUnreadable?: boolean; readonly cause?: unknown } = {}) {
+    super('invalid-tls-file', message, { cause: options.cause });
+    this.file = file;
+    this.isUnreadable = options.isUnreadable ?? false;
+  }
+}
 
 /** The size limit, several times that of the largest bundle of public CAs. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
@@ -33,8 +50,7 @@ export function readTlsFile(file: string): Buffer {
 
 /** @param error the error of the file system */
 export function unreadable(file: string, error: unknown): TlsFileError {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  const cause = CAUSES[code] ?? messageOf(error);
+  const cause = CAUSES[errorCodeOf(error) ?? ''] ?? messageOf(error);
   return new TlsFileError(file, `${file}: ${cause}`, { isUnreadable: true, cause: error });
 }
 

@@ -1,8 +1,15 @@
-import type { ParsedCertificate } from '../certificate/index.ts';
+import { type KeyObject, X509Certificate } from 'node:crypto';
+import { parseCertificate, type ParsedCertificate } from '../certificate/parse.ts';
 import { PkiError } from '../errors.ts';
-import { splitPemBundle } from '../pem/index.ts';
-import { checkTrustDomain } from '../spiffe/rules.ts';
-import { type ChainCertificate, readChainCertificate } from './chain-certificate.ts';
+import { splitPemBundle } from '../pem/pem.ts';
+import { checkTrustDomain } from '../spiffe/spiffe.ts';
+
+/** The decoded certificate, with OpenSSL's object for checking signatures. */
+export interface ChainCertificate {
+  readonly parsed: ParsedCertificate;
+  readonly x509: X509Certificate;
+  readonly publicKey: KeyObject;
+}
 
 /** A verified chain, leaf first, root last. Only the validity period must be checked again. */
 export type TrustedChain = readonly ParsedCertificate[];
@@ -61,4 +68,15 @@ function readRoot(der: Buffer): ChainCertificate {
   const root = readChainCertificate(der);
   if (!root.parsed.isCa) throw new PkiError('invalid-certificate', 'root is not a CA certificate');
   return root;
+}
+
+/** @throws PkiError when one of the two parsers rejects it */
+export function readChainCertificate(der: Uint8Array): ChainCertificate {
+  const parsed = parseCertificate(der);
+  try {
+    const x509 = new X509Certificate(parsed.raw);
+    return { parsed, x509, publicKey: x509.publicKey };
+  } catch (error) {
+    throw new PkiError('invalid-certificate', 'certificate cannot be read', { cause: error });
+  }
 }

@@ -1,5 +1,5 @@
-import type { ParsedCertificate } from '../certificate/index.ts';
-import type { SpiffeId } from '../spiffe/index.ts';
+import type { ParsedCertificate } from '../certificate/parse.ts';
+import type { SpiffeId } from '../spiffe/spiffe.ts';
 import type { TrustBundle } from './trust-bundle.ts';
 
 /** The codes for rejected certificates. They must not change, because logs, metrics and errors contain them. */
@@ -57,3 +57,7 @@ export interface RefusedPeer {
 }
 
 export type PeerVerification = VerifiedPeer | RefusedPeer;
+
+export function refused(code: PeerRefusalCode, reason: string): RefusedPeer {
+  return { ok: false, code, reason };
+}

@@ -1,18 +1,20 @@
-import fc from 'fast-check';
 import { X509Certificate } from 'node:crypto';
+import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { buildCrossSigned, buildIntermediate, buildLeaf, type KeyUsage, parseCertificate } from '../certificate/index.ts';
+import { buildCrossSigned, buildIntermediate, buildLeaf } from '../certificate/build.ts';
 import {
   basicConstraintsExtension,
-  copiedExtension,
+  rawExtension,
   keyUsageExtension,
   leafExtKeyUsageExtension,
   subjectAltNameExtension,
 } from '../certificate/extensions-write.ts';
+import type { KeyUsage } from '../certificate/extensions.ts';
+import { parseCertificate } from '../certificate/parse.ts';
 import { encodeDer, Oid, write } from '../der/index.ts';
-import { generatePrivateKey, publicKeyOf, spkiDer } from '../keys/index.ts';
-import { decodeFirstPem } from '../pem/index.ts';
-import type { SpiffeId } from '../spiffe/index.ts';
+import { generatePrivateKey, publicKeyOf, spkiDer } from '../keys/keys.ts';
+import { decodeFirstPem } from '../pem/pem.ts';
+import type { SpiffeId } from '../spiffe/spiffe.ts';
 import { createTestCa, type TestCa } from '../testing/index.ts';
 import { hasOpenssl, openssl } from '../testing/openssl.ts';
 import { TrustBundle } from './trust-bundle.ts';
@@ -135,7 +137,7 @@ describe('the identity of a peer (SPIFFE X.509-SVID section 2)', () => {
   it('must be a SPIFFE ID without NUL characters (Envoy CVE-2026-47778)', async () => {
     expect(codeOf(verify((await ca.craft([usage(), san('https://web')])).certDer))).toBe('bad-san');
     const names = write.sequence(write.contextPrimitive(6, Buffer.from(`${uriOf('web')}\u0000`)));
-    const leaf = await ca.craft([usage(), copiedExtension(Oid.subjectAltName, true, encodeDer(names))]);
+    const leaf = await ca.craft([usage(), rawExtension(Oid.subjectAltName, true, encodeDer(names))]);
     expect(codeOf(verify(leaf.certDer))).toBe('bad-san');
   });
 
@@ -144,7 +146,7 @@ describe('the identity of a peer (SPIFFE X.509-SVID section 2)', () => {
       write.contextConstructed(0, write.oid(Oid.subjectAltName), write.contextConstructed(0, write.utf8String(text)));
     for (const text of [uriOf('web'), `${uriOf('web')}\u0000.evil`]) {
       for (const names of [[otherName(text)], [otherName(text), write.contextPrimitive(6, Buffer.from(uriOf('db')))]]) {
-        const leaf = await ca.craft([usage(), copiedExtension(Oid.subjectAltName, true, encodeDer(write.sequence(...names)))]);
+        const leaf = await ca.craft([usage(), rawExtension(Oid.subjectAltName, true, encodeDer(write.sequence(...names)))]);
         const verified = verify(leaf.certDer);
         expect(verified.ok && JSON.stringify(verified).includes('web')).toBe(false);
       }
@@ -153,7 +155,7 @@ describe('the identity of a peer (SPIFFE X.509-SVID section 2)', () => {
 
   it.each([0, 1, 3, 4, 5, 8])('is never read from the bytes of a name of type %i (Envoy CVE-2025-66220)', async (type) => {
     const names = write.sequence(write.contextPrimitive(type, Buffer.from(uriOf('web'))));
-    const leaf = await ca.craft([usage(), copiedExtension(Oid.subjectAltName, true, encodeDer(names))]);
+    const leaf = await ca.craft([usage(), rawExtension(Oid.subjectAltName, true, encodeDer(names))]);
     expect(codeOf(verify(leaf.certDer))).toBe('bad-san');
   });
 
@@ -182,20 +184,20 @@ describe('the rules for leaf certificates (SPIFFE X.509-SVID section 4)', () => 
     expect(await leafWith(keyUsageExtension(['keyEncipherment']))).toBe('not-a-leaf');
     expect(await leafWith(keyUsageExtension(['digitalSignature', 'keyCertSign']))).toBe('not-a-leaf');
     expect(await leafWith(keyUsageExtension(['digitalSignature', 'cRLSign']))).toBe('not-a-leaf');
-    const optional = copiedExtension(Oid.keyUsage, false, encodeDer(write.namedBits([0])));
+    const optional = rawExtension(Oid.keyUsage, false, encodeDer(write.namedBits([0])));
     expect(await leafWith(optional)).toBe('not-a-leaf');
   });
 
   it('require extended key usage for clients and servers if it is present (Envoy CVE-2022-21657)', async () => {
-    const only = (oid: string): write.DerValue => copiedExtension(Oid.extKeyUsage, false, encodeDer(write.sequence(write.oid(oid))));
+    const only = (oid: string): write.DerValue => rawExtension(Oid.extKeyUsage, false, encodeDer(write.sequence(write.oid(oid))));
     expect(await leafWith(usage(), only(Oid.serverAuth))).toBe('not-a-leaf');
     expect(await leafWith(usage(), only(Oid.clientAuth))).toBe('not-a-leaf');
     expect(await leafWith(usage(), leafExtKeyUsageExtension())).toBe('ok');
   });
 
   it('reject unknown critical extensions', async () => {
-    expect(await leafWith(usage(), copiedExtension('1.2.3.4', true, encodeDer(write.nullValue())))).toBe('unsupported-extension');
-    expect(await leafWith(usage(), copiedExtension('1.2.3.4', false, encodeDer(write.nullValue())))).toBe('ok');
+    expect(await leafWith(usage(), rawExtension('1.2.3.4', true, encodeDer(write.nullValue())))).toBe('unsupported-extension');
+    expect(await leafWith(usage(), rawExtension('1.2.3.4', false, encodeDer(write.nullValue())))).toBe('ok');
   });
 });
 

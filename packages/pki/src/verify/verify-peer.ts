@@ -1,13 +1,10 @@
 import { createHash } from 'node:crypto';
-import { formatSerial, type ParsedCertificate } from '../certificate/index.ts';
+import { formatSerial, type ParsedCertificate } from '../certificate/parse.ts';
 import { PkiError } from '../errors.ts';
-import { formatSpiffeId, sameSpiffeId, type SpiffeId } from '../spiffe/index.ts';
-import { findChain } from './chain.ts';
-import { type ChainCertificate, readChainCertificate } from './chain-certificate.ts';
-import { refused } from './refused.ts';
-import { checkCommonRules, checkKeyStrength, checkLeafRules, checkTime, readIdentity } from './rules.ts';
-import type { TrustedChain } from './trust-bundle.ts';
-import type { PeerVerification, RefusedPeer, VerifyPeerOptions } from './types.ts';
+import { formatSpiffeId, sameSpiffeId, type SpiffeId } from '../spiffe/spiffe.ts';
+import { checkCommonRules, checkKeyStrength, checkLeafRules, checkTime, findChain, readIdentity } from './chain.ts';
+import { type ChainCertificate, readChainCertificate, type TrustedChain } from './trust-bundle.ts';
+import { type PeerVerification, refused, type RefusedPeer, type VerifyPeerOptions } from './types.ts';
 
 /**
  * Verifies the identity of a TLS peer. Both sides of every mesh connection call it after the handshake, because the host name check of TLS

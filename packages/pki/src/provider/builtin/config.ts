@@ -1,8 +1,8 @@
 import { isObject } from '@lictor/base';
 import { schema, Secret } from '@lictor/protocol/internal';
-import { parseCertificate } from '../../certificate/index.ts';
-import { PkiError } from '../../errors.ts';
-import { parsePrivateKey, publicKeyOf, spkiDer } from '../../keys/index.ts';
+import { parseCertificate } from '../../certificate/parse.ts';
+import { invalidConfig, PkiError } from '../../errors.ts';
+import { parsePrivateKey, publicKeyOf, spkiDer } from '../../keys/keys.ts';
 import { type CommonCaConfig, decodeCaConfig, parseCommonCaConfig, type RawCaConfig } from '../config.ts';
 
 /** The built-in provider's configuration. */
@@ -28,7 +28,7 @@ export const BUILTIN_CONFIG_KEYS: readonly string[] = [...Object.keys(builtinFie
 export function parseBuiltinCaConfig(raw: RawCaConfig): BuiltinCaConfig {
   const fields = decodeCaConfig(builtinFields, raw);
   if (fields.PrivateKey === '' && fields.RootCert !== '') {
-    throw new PkiError('invalid-config', 'must provide a private key when providing a root cert');
+    throw invalidConfig('must provide a private key when providing a root cert');
   }
   const config: BuiltinCaConfig = {
     ...parseCommonCaConfig(raw),
@@ -54,8 +54,8 @@ function checkMaterial({ privateKey, rootCert }: BuiltinCaConfig): void {
     const key = parsePrivateKey(privateKey);
     if (rootCert === '') return;
     const root = parseCertificate(rootCert);
-    if (!root.isCa) throw new PkiError('invalid-config', 'root cert is not a CA certificate');
-    if (!root.spki.equals(spkiDer(publicKeyOf(key)))) throw new PkiError('invalid-config', 'root cert is for a different private key');
+    if (!root.isCa) throw invalidConfig('root cert is not a CA certificate');
+    if (!root.spki.equals(spkiDer(publicKeyOf(key)))) throw invalidConfig('root cert is for a different private key');
   } catch (error) {
     if (error instanceof PkiError) throw new PkiError('invalid-config', error.message, { cause: error });
     throw error;

@@ -2,12 +2,13 @@ import { seededRandom } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
 import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { certificateFingerprint, parseCertificate } from '../../certificate/index.ts';
-import { createCsr, parseCsr } from '../../csr/index.ts';
-import { generatePrivateKey } from '../../keys/index.ts';
-import { decodeFirstPem } from '../../pem/index.ts';
+import { certificateFingerprint, parseCertificate } from '../../certificate/parse.ts';
+import { createCsr, parseCsr } from '../../csr/csr.ts';
+import { generatePrivateKey } from '../../keys/keys.ts';
+import { decodeFirstPem } from '../../pem/pem.ts';
 import { caProviderContract, createTestCa, MemoryCaStore, TEST_CLUSTER_ID } from '../../testing/index.ts';
-import type { CaProviderState, RawCaConfig } from '../index.ts';
+import type { RawCaConfig } from '../config.ts';
+import type { CaProviderState } from '../provider.ts';
 import { BuiltinCaProvider } from './provider.ts';
 
 const DAY_MS = 24 * 3600_000;

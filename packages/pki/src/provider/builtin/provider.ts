@@ -1,23 +1,38 @@
 import { createHash } from 'node:crypto';
 import type { Clock, Random } from '@lictor/base';
-import {
-  buildCrossSigned,
-  buildIntermediate,
-  buildLeaf,
-  buildRoot,
-  caCommonName,
-  parseCertificate,
-  type ParsedCertificate,
-  type Signer,
-} from '../../certificate/index.ts';
-import { type CertificateRequest, verifyIntermediateCsr } from '../../csr/index.ts';
-import { PkiError } from '../../errors.ts';
+import type { Secret } from '@lictor/protocol/internal';
+import { buildCrossSigned, buildIntermediate, buildLeaf, buildRoot, type Signer } from '../../certificate/build.ts';
+import { caCommonName } from '../../certificate/names.ts';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/parse.ts';
+import { type CertificateRequest, verifyIntermediateCsr } from '../../csr/csr.ts';
+import { initialized, PkiError } from '../../errors.ts';
 import { colonHex } from '../../hex.ts';
-import { generatePrivateKey, parsePrivateKey } from '../../keys/index.ts';
-import { trustDomainOf } from '../../spiffe/index.ts';
+import { generatePrivateKey, parsePrivateKey } from '../../keys/keys.ts';
+import { trustDomainOf } from '../../spiffe/spiffe.ts';
 import type { CaProvider, CaProviderOptions, CaProviderState, LeafSigningRequest } from '../provider.ts';
 import { BUILTIN_CONFIG_KEYS, type BuiltinCaConfig, parseBuiltinCaConfig } from './config.ts';
-import type { BuiltinCaRecord, BuiltinCaStore } from './store.ts';
+
+/**
+ * The key and root of the built-in provider for one configuration. It contains the CA's private key, so it is stored only in the replicated
+ * state.
+ */
+export interface BuiltinCaRecord {
+  /** The digest of its configuration. */
+  readonly id: string;
+  readonly privateKey: Secret;
+  /** The root certificate as PEM. */
+  readonly rootCert: string;
+}
+
+/** The port through which the built-in provider stores its records: the replicated state on a server, memory in tests. */
+export interface BuiltinCaStore {
+  load(id: string): BuiltinCaRecord | undefined;
+  /** Resolves once the record is durable. */
+  save(record: BuiltinCaRecord): Promise<void>;
+  remove(id: string): Promise<void>;
+  /** Returns a number that no server has returned before, from a replicated counter. */
+  nextSerial(): Promise<number>;
+}
 
 export const BUILTIN_PROVIDER = 'consul';
 
@@ -75,11 +90,11 @@ export class BuiltinCaProvider implements CaProvider {
   }
 
   state(): CaProviderState | null {
-    return this.#must().state;
+    return initialized(this.#configured).state;
   }
 
   async generateRoot(signal?: AbortSignal): Promise<string> {
-    const { config, clusterId, recordId } = this.#must();
+    const { config, clusterId, recordId } = initialized(this.#configured);
     const existing = this.#dependencies.store.load(recordId);
     if (existing !== undefined) return existing.rootCert;
     const key = config.privateKey.isEmpty ? await generatePrivateKey(config.keyType, config.keyBits) : parsePrivateKey(config.privateKey);
@@ -107,7 +122,7 @@ export class BuiltinCaProvider implements CaProvider {
   }
 
   async sign({ csr, id }: LeafSigningRequest): Promise<string> {
-    const { config } = this.#must();
+    const { config } = initialized(this.#configured);
     const signer = this.#currentSigner();
     const { dnsNames, ips } = csr.extensions.names;
     const serial = await this.#dependencies.store.nextSerial();
@@ -116,7 +131,7 @@ export class BuiltinCaProvider implements CaProvider {
 
   /** @deprecated Servers never call this. Use `buildIntermediate`. */
   async signIntermediate(csr: CertificateRequest): Promise<string> {
-    const { config, clusterId } = this.#must();
+    const { config, clusterId } = initialized(this.#configured);
     verifyIntermediateCsr(csr, trustDomainOf(clusterId));
     const signer = this.#currentSigner();
     const serial = await this.#dependencies.store.nextSerial();
@@ -124,7 +139,7 @@ export class BuiltinCaProvider implements CaProvider {
   }
 
   async crossSign(root: ParsedCertificate): Promise<string> {
-    const { config } = this.#must();
+    const { config } = initialized(this.#configured);
     if (config.disableCrossSigning) throw new PkiError('cross-signing-disabled', 'cross-signing disabled');
     if (!root.isCa) throw new PkiError('invalid-certificate', 'certificate to cross-sign is not a CA certificate');
     const signer = this.#currentSigner();
@@ -134,32 +149,25 @@ export class BuiltinCaProvider implements CaProvider {
   }
 
   supportsCrossSigning(): boolean {
-    return !this.#must().config.disableCrossSigning;
+    return !initialized(this.#configured).config.disableCrossSigning;
   }
 
   renewalState(): CaProviderState | null {
-    const { config, state } = this.#must();
+    const { config, state } = initialized(this.#configured);
     return config.rootCert === '' ? { ...state, [GENERATION]: String(generationOf(state) + 1) } : null;
   }
 
   async cleanup(): Promise<void> {
     this.#signer = undefined;
-    await this.#dependencies.store.remove(this.#must().recordId);
+    await this.#dependencies.store.remove(initialized(this.#configured).recordId);
   }
 
   stop(): void {
     this.#signer = undefined;
   }
 
-  #must(): Configured {
-    if (this.#configured === undefined) throw new PkiError('not-initialized', 'provider not initialized');
-    return this.#configured;
-  }
-
   #record(): BuiltinCaRecord {
-    const record = this.#dependencies.store.load(this.#must().recordId);
-    if (record === undefined) throw new PkiError('not-initialized', 'provider not initialized');
-    return record;
+    return initialized(this.#dependencies.store.load(initialized(this.#configured).recordId));
   }
 
   /** @throws PkiError signer-expired */

@@ -1,9 +1,9 @@
 import { decode, DecodeError, schema } from '@lictor/protocol/internal';
-import type { ParsedCertificate } from '../../certificate/index.ts';
-import { CSR_LABEL } from '../../csr/create.ts';
-import { PkiError, type PkiErrorCode } from '../../errors.ts';
-import { encodePem } from '../../pem/index.ts';
-import { formatSpiffeId, trustDomainOf } from '../../spiffe/index.ts';
+import type { ParsedCertificate } from '../../certificate/parse.ts';
+import { CSR_LABEL } from '../../csr/csr.ts';
+import { initialized, PkiError, type PkiErrorCode } from '../../errors.ts';
+import { encodePem } from '../../pem/pem.ts';
+import { formatSpiffeId, trustDomainOf } from '../../spiffe/spiffe.ts';
 import { parseCommonCaConfig } from '../config.ts';
 import type { CaProvider, CaProviderOptions, CaProviderState, LeafSigningRequest } from '../provider.ts';
 
@@ -78,7 +78,7 @@ export class CommandCaProvider implements CaProvider {
   }
 
   state(): CaProviderState | null {
-    const { State = {} } = this.#must().answer;
+    const { State = {} } = initialized(this.#configured).answer;
     return Object.keys(State).length === 0 ? null : State;
   }
 
@@ -97,7 +97,9 @@ export class CommandCaProvider implements CaProvider {
   }
 
   async renewIntermediate(signal?: AbortSignal): Promise<string | null> {
-    return this.#must().answer.RenewsIntermediate ? (await this.#askForCertificate('renew-intermediate', {}, signal)).Certificate : null;
+    return initialized(this.#configured).answer.RenewsIntermediate
+      ? (await this.#askForCertificate('renew-intermediate', {}, signal)).Certificate
+      : null;
   }
 
   async sign({ csr, id }: LeafSigningRequest, signal?: AbortSignal): Promise<string> {
@@ -129,16 +131,16 @@ export class CommandCaProvider implements CaProvider {
   }
 
   supportsCrossSigning(): boolean {
-    return this.#must().answer.CrossSigns;
+    return initialized(this.#configured).answer.CrossSigns;
   }
 
   renewalState(): CaProviderState | null {
-    return this.#must().answer.RenewalState ?? null;
+    return initialized(this.#configured).answer.RenewalState ?? null;
   }
 
   async cleanup(signal?: AbortSignal): Promise<void> {
     this.#rootChain = undefined;
-    await this.#call('cleanup', this.#must().context, schema.object({}), signal);
+    await this.#call('cleanup', initialized(this.#configured).context, schema.object({}), signal);
   }
 
   /** No process runs between calls. */
@@ -149,7 +151,7 @@ export class CommandCaProvider implements CaProvider {
     fields: object,
     signal: AbortSignal | undefined,
   ): Promise<schema.Infer<typeof certificateAnswer>> {
-    const answer = await this.#call(operation, { ...this.#must().context, ...fields }, certificateAnswer, signal);
+    const answer = await this.#call(operation, { ...initialized(this.#configured).context, ...fields }, certificateAnswer, signal);
     // The API publishes these texts, so a key must not come along.
     if (countCertificates(answer.Certificate) !== 1) throw new Error(`${operation}: Certificate must be one certificate in PEM`);
     if (countCertificates(answer.Chain) === undefined) throw new Error(`${operation}: Chain must be certificates in PEM`);
@@ -162,11 +164,6 @@ export class CommandCaProvider implements CaProvider {
     const message = `${operation}: the command ended with ${typeof exit === 'number' ? `exit code ${exit}` : exit}${stderr === '' ? '' : `: ${stderr}`}`;
     const code = EXIT_CODES.get(exit);
     throw code === undefined ? new Error(message) : new PkiError(code, message);
-  }
-
-  #must(): Configured {
-    if (this.#configured === undefined) throw new PkiError('not-initialized', 'provider not initialized');
-    return this.#configured;
   }
 }
 

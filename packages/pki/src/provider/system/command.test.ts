@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createCsr, parseCsr } from '../../csr/index.ts';
-import { generatePrivateKey } from '../../keys/index.ts';
+import { createCsr, parseCsr } from '../../csr/csr.ts';
+import { generatePrivateKey } from '../../keys/keys.ts';
 import { createTestCa, TEST_CLUSTER_ID } from '../../testing/index.ts';
 import { pluginCaProvider } from '../factories.ts';
 import { CommandCaProvider, type CommandResult, MAX_RUNNING_SIGNS } from '../plugin/command.ts';

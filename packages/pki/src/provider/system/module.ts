@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { isObject, messageOf } from '@lictor/base';
-import { PkiError } from '../../errors.ts';
+import { invalidConfig, PkiError } from '../../errors.ts';
 import type { CaProvider } from '../provider.ts';
 
 const METHODS = [
@@ -20,11 +20,10 @@ const METHODS = [
 export function createModuleCaProvider(file: string): CaProvider {
   const loaded = load(file);
   const factory = isObject(loaded) ? loaded['default'] : undefined;
-  if (typeof factory !== 'function')
-    throw new PkiError('invalid-config', `${file} must export a function that returns a provider as its default`);
+  if (typeof factory !== 'function') throw invalidConfig(`${file} must export a function that returns a provider as its default`);
   const provider: unknown = Reflect.apply(factory, undefined, []);
   const missing = METHODS.filter((name) => !isObject(provider) || typeof provider[name] !== 'function');
-  if (missing.length > 0) throw new PkiError('invalid-config', `the provider of ${file} lacks ${missing.join(', ')}`);
+  if (missing.length > 0) throw invalidConfig(`the provider of ${file} lacks ${missing.join(', ')}`);
   return provider as CaProvider;
 }
 

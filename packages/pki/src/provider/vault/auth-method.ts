@@ -1,5 +1,4 @@
-import { PkiError } from '../../errors.ts';
-import { cleanPath } from './path.ts';
+import { invalidConfig } from '../../errors.ts';
 
 export type LoginParams = Readonly<Record<string, unknown>>;
 
@@ -92,7 +91,7 @@ function sourceOf(type: string, params: LoginParams): LoginSource {
       if (has('identity', 'pkcs7', 'iam_http_request_method')) return given;
       return { kind: 'aws', params: Object.fromEntries(Object.keys(params).map((name) => [name, textOf(params, name)])) };
     case 'token':
-      throw invalid(`"token" is not an auth method here: set Token in the CA configuration instead`);
+      throw invalidConfig(`"token" is not an auth method here: set Token in the CA configuration instead`);
     default:
       checkPassedThrough(type, params);
       return given;
@@ -102,9 +101,9 @@ function sourceOf(type: string, params: LoginParams): LoginSource {
 function checkPassedThrough(type: string, params: LoginParams): void {
   if (PLAIN_METHODS.has(type) || PATH_PARAMS.has(type)) return;
   const proof = CLOUD_PROOFS.get(type);
-  if (proof === undefined) throw invalid(`auth method ${JSON.stringify(type)} is not supported`);
+  if (proof === undefined) throw invalidConfig(`auth method ${JSON.stringify(type)} is not supported`);
   if (params[proof] !== undefined) return;
-  throw invalid(
+  throw invalidConfig(
     `auth method "${type}" needs "${proof}" in its params, because Lictor does not fetch this cloud's credentials: ` +
       'use the method "jwt" with a file, or a Vault Proxy that logs in',
   );
@@ -112,7 +111,7 @@ function checkPassedThrough(type: string, params: LoginParams): void {
 
 function required(params: LoginParams, name: string): string {
   const text = textOf(params, name);
-  if (text === '') throw invalid(`missing '${name}' value in the params of AuthMethod`);
+  if (text === '') throw invalidConfig(`missing '${name}' value in the params of AuthMethod`);
   return text;
 }
 
@@ -121,6 +120,15 @@ function textOf(params: LoginParams, name: string): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value).trim() : '';
 }
 
-function invalid(message: string): PkiError {
-  return new PkiError('invalid-config', message);
+/**
+ * Returns a path without empty segments, which Vault 2.0 refuses.
+ * @param setting names the path's origin in the error
+ * @throws PkiError invalid-config for `.` and `..`, which would lead to another endpoint
+ */
+export function cleanPath(path: string, setting: string): string {
+  const segments = path.split('/').filter((segment) => segment !== '');
+  if (segments.some((segment) => segment === '.' || segment === '..')) {
+    throw invalidConfig(`${setting} must not contain "." or ".." as a segment`);
+  }
+  return segments.join('/');
 }

@@ -1,4 +1,4 @@
-import { type Clock, hideInText, isObject, messageOf } from '@lictor/base';
+import { type Clock, hideInText, isObject, maybeParseJson, messageOf } from '@lictor/base';
 import { formatDuration, type Secret } from '@lictor/protocol/internal';
 import { PkiError } from '../../errors.ts';
 import type { HttpAnswer, HttpRequest, HttpTransport } from './ports.ts';
@@ -158,12 +158,4 @@ function reasonOf(body: string, secrets: readonly string[]): string {
     .replaceAll(/\s+\* /g, '; ')
     .replaceAll(/\s+/g, ' ')
     .trim();
-}
-
-function maybeParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

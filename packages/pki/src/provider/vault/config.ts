@@ -1,9 +1,8 @@
 import { schema, Secret } from '@lictor/protocol/internal';
-import { PkiError } from '../../errors.ts';
+import { invalidConfig } from '../../errors.ts';
 import type { TlsFiles } from '../../tls/types.ts';
 import { type CommonCaConfig, decodeCaConfig, parseCommonCaConfig, type RawCaConfig } from '../config.ts';
-import { type AuthMethod, parseAuthMethod, SECRET_LOGIN_PARAMS } from './auth-method.ts';
-import { cleanPath } from './path.ts';
+import { type AuthMethod, cleanPath, parseAuthMethod, SECRET_LOGIN_PARAMS } from './auth-method.ts';
 
 export const VAULT_PROVIDER = 'vault';
 
@@ -75,10 +74,10 @@ export function parseVaultCaConfig(raw: RawCaConfig, environment: Environment): 
     path: cleanPath(fields.IntermediatePKIPath, 'IntermediatePKIPath'),
     namespace: fields.IntermediatePKINamespace || namespace,
   };
-  if (root.path === '') throw invalid('must provide a valid path to a root PKI backend');
-  if (intermediate.path === '') throw invalid('must provide a valid path for the intermediate PKI backend');
+  if (root.path === '') throw invalidConfig('must provide a valid path to a root PKI backend');
+  if (intermediate.path === '') throw invalidConfig('must provide a valid path for the intermediate PKI backend');
   if (root.path === intermediate.path && root.namespace === intermediate.namespace) {
-    throw invalid('RootPKIPath and IntermediatePKIPath must be different mounts');
+    throw invalidConfig('RootPKIPath and IntermediatePKIPath must be different mounts');
   }
   const address = parseAddress(fields.Address || environment['VAULT_ADDR'] || DEFAULT_ADDRESS);
   return { ...parseCommonCaConfig(raw), address, tls: parseTls(fields, environment), namespace, credentials, root, intermediate };
@@ -86,17 +85,17 @@ export function parseVaultCaConfig(raw: RawCaConfig, environment: Environment): 
 
 function parseCredentials({ Token, AuthMethod }: VaultFields): Secret | AuthMethod {
   if (AuthMethod === undefined) {
-    if (Token === '') throw invalid('must provide a Vault token or configure a Vault auth method');
+    if (Token === '') throw invalidConfig('must provide a Vault token or configure a Vault auth method');
     return new Secret(Token);
   }
-  if (Token !== '') throw invalid('only one of Vault token or Vault auth method can be provided, but not both');
+  if (Token !== '') throw invalidConfig('only one of Vault token or Vault auth method can be provided, but not both');
   return parseAuthMethod(AuthMethod.Type, AuthMethod.MountPath, AuthMethod.Params);
 }
 
 function parseAddress(text: string): URL {
   const url = URL.parse(text);
   if (url !== null && ['http:', 'https:', 'unix:'].includes(url.protocol)) return url;
-  throw invalid('Address must begin with https://, http:// or unix://');
+  throw invalidConfig('Address must begin with https://, http:// or unix://');
 }
 
 function parseTls(fields: VaultFields, environment: Environment): VaultTls {
@@ -104,7 +103,7 @@ function parseTls(fields: VaultFields, environment: Environment): VaultTls {
   const hasOwnCa = fields.CAFile !== '' || fields.CAPath !== '';
   const certFile = fields.CertFile || variable('VAULT_CLIENT_CERT');
   const keyFile = fields.KeyFile || variable('VAULT_CLIENT_KEY');
-  if ((certFile === '') !== (keyFile === '')) throw invalid('CertFile and KeyFile must be set together');
+  if ((certFile === '') !== (keyFile === '')) throw invalidConfig('CertFile and KeyFile must be set together');
   return {
     caFile: hasOwnCa ? fields.CAFile : variable('VAULT_CACERT'),
     caPath: hasOwnCa ? fields.CAPath : variable('VAULT_CAPATH'),
@@ -113,8 +112,4 @@ function parseTls(fields: VaultFields, environment: Environment): VaultTls {
     serverName: fields.TLSServerName || variable('VAULT_TLS_SERVER_NAME'),
     isVerified: !fields.TLSSkipVerify && !/^(?:1|t|true)$/i.test(variable('VAULT_SKIP_VERIFY')),
   };
-}
-
-function invalid(message: string): PkiError {
-  return new PkiError('invalid-config', message);
 }

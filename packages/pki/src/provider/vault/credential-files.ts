@@ -1,6 +1,6 @@
 import { resolve, sep } from 'node:path';
 import { Secret } from '@lictor/protocol/internal';
-import { PkiError } from '../../errors.ts';
+import { invalidConfig, PkiError } from '../../errors.ts';
 import type { RawCaConfig } from '../config.ts';
 import { KUBERNETES_TOKEN_FILE } from './auth-method.ts';
 import { parseVaultCaConfig, type VaultCaConfig } from './config.ts';
@@ -23,8 +23,7 @@ export function checkCredentialFiles(config: VaultCaConfig, { caConfig, folders 
   const isAllowed = (file: string): boolean => allowed.has(file) || folders.some((folder) => file.startsWith(resolve(folder) + sep));
   const refused = filesOf(config).find((file) => !isAllowed(resolve(file)));
   if (refused === undefined) return;
-  throw new PkiError(
-    'invalid-config',
+  throw invalidConfig(
     `AuthMethod may not read ${refused}: add its folder to connect.ca_credential_dirs in the configuration files of every server`,
   );
 }

@@ -1,10 +1,9 @@
 import { type Clock, type Logger, oneAtATime } from '@lictor/base';
-import { parseCertificate, type ParsedCertificate } from '../../certificate/index.ts';
-import { PkiError } from '../../errors.ts';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/parse.ts';
+import { invalidConfig, PkiError } from '../../errors.ts';
 import { hasStatus } from './client.ts';
 import { deleteIssuer, importIssuer, type Issuer, makeDefault, readIssuer } from './issuers.ts';
-import { lifetimeUnder } from './lifetime.ts';
-import type { PkiMount } from './pki-mount.ts';
+import { lifetimeUnder, type PkiMount } from './pki-mount.ts';
 import { type CaFields, isIssuedBy, isSelfIssued } from './root.ts';
 
 interface IntermediateOptions {
@@ -32,7 +31,7 @@ export class Intermediate {
   readonly #options: IntermediateOptions;
   #issuer: Issuer | undefined;
   /** The default issuer of another root or trust domain, which becomes the default again if this instance is removed. */
-  #displaced: Issuer | undefined;
+  #previousDefault: Issuer | undefined;
   #isRemoved = false;
   readonly #inTurn = oneAtATime();
 
@@ -63,8 +62,8 @@ export class Intermediate {
       this.#isRemoved = true;
       this.#issuer = undefined;
       if (issuer === undefined) return;
-      if (this.#displaced !== undefined && (await readIssuer(mount, 'default', signal))?.id === issuer.id) {
-        await mount.attempt('restore the default issuer', makeDefault(mount, this.#displaced, signal));
+      if (this.#previousDefault !== undefined && (await readIssuer(mount, 'default', signal))?.id === issuer.id) {
+        await mount.attempt('restore the default issuer', makeDefault(mount, this.#previousDefault, signal));
       }
       await deleteIssuer(mount, issuer, signal);
     });
@@ -94,15 +93,15 @@ export class Intermediate {
 
   async #create(signal: AbortSignal | undefined): Promise<Issuer> {
     const { mount, logger } = this.#options;
-    const standing = await readIssuer(mount, 'default', signal);
-    if (standing !== undefined && standing.keyId !== '' && isSelfIssued(standing.certificate)) {
-      throw new PkiError('invalid-config', `IntermediatePKIPath ${mount.path} holds a root CA: the intermediate needs a mount of its own`);
+    const oldDefault = await readIssuer(mount, 'default', signal);
+    if (oldDefault !== undefined && oldDefault.keyId !== '' && isSelfIssued(oldDefault.certificate)) {
+      throw invalidConfig(`IntermediatePKIPath ${mount.path} holds a root CA: the intermediate needs a mount of its own`);
     }
     const issuer = await this.#issue(signal);
     await this.#undoIfRefused(makeDefault(mount, issuer, signal), () => deleteIssuer(mount, issuer, signal));
     const replaced = this.#issuer;
     this.#issuer = issuer;
-    if (standing !== undefined && !this.#isOwn(standing)) this.#displaced = standing;
+    if (oldDefault !== undefined && !this.#isOwn(oldDefault)) this.#previousDefault = oldDefault;
     logger.info('created an intermediate in Vault', {
       path: mount.path,
       expiration: new Date(issuer.certificate.notAfterMs).toISOString(),

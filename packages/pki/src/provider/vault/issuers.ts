@@ -1,5 +1,5 @@
 import { isObject } from '@lictor/base';
-import { type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/parse.ts';
 import { hasStatus, VaultError } from './client.ts';
 import type { PkiMount } from './pki-mount.ts';
 

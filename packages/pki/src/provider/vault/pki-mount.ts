@@ -1,7 +1,12 @@
 import type { Logger } from '@lictor/base';
+import type { ParsedCertificate } from '../../certificate/parse.ts';
+import { PkiError } from '../../errors.ts';
 import { hasStatus, type VaultAnswer, type VaultRequest } from './client.ts';
 import type { Mount } from './config.ts';
 import type { VaultSession } from './session.ts';
+
+/** How far Vault's clock may be ahead of the server's without Vault refusing a lifetime that ends just before the signer's. */
+const CLOCK_MARGIN_MS = 5 * 60_000;
 
 type Body = VaultRequest['body'];
 
@@ -59,4 +64,14 @@ export class PkiMount {
 /** A duration as Vault reads it. */
 export function seconds(durationMs: number): string {
   return `${Math.floor(durationMs / 1000)}s`;
+}
+
+/**
+ * Returns the field of a signing request that asks for `ttlMs`, or for the rest of the signer's lifetime when that is shorter.
+ * @throws PkiError signer-expired
+ */
+export function lifetimeUnder(signer: ParsedCertificate, ttlMs: number, nowMs: number): Readonly<Record<string, string>> {
+  const end = new Date(signer.notAfterMs).toISOString().replace('.000Z', 'Z');
+  if (nowMs > signer.notAfterMs) throw new PkiError('signer-expired', `the signing certificate in Vault expired at ${end}`);
+  return nowMs + ttlMs + CLOCK_MARGIN_MS < signer.notAfterMs ? { ttl: seconds(ttlMs) } : { not_after: end };
 }

@@ -1,16 +1,16 @@
-import { caCommonName, type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
-import { CSR_LABEL } from '../../csr/create.ts';
-import { PkiError } from '../../errors.ts';
-import { encodePem } from '../../pem/index.ts';
-import { formatSpiffeId, trustDomainOf } from '../../spiffe/index.ts';
+import { caCommonName } from '../../certificate/names.ts';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/parse.ts';
+import { CSR_LABEL } from '../../csr/csr.ts';
+import { initialized, PkiError } from '../../errors.ts';
+import { encodePem } from '../../pem/pem.ts';
+import { formatSpiffeId, trustDomainOf } from '../../spiffe/spiffe.ts';
 import type { CaProvider, CaProviderOptions, LeafSigningRequest } from '../provider.ts';
 import { hasStatus, VaultClient } from './client.ts';
 import { parseVaultCaConfig, VAULT_CONFIG_KEYS, VAULT_PROVIDER, type VaultCaConfig } from './config.ts';
 import { checkCredentialFiles } from './credential-files.ts';
 import { Intermediate } from './intermediate.ts';
 import { isMissingIssuer, type Issuer } from './issuers.ts';
-import { lifetimeUnder } from './lifetime.ts';
-import { PkiMount, seconds } from './pki-mount.ts';
+import { lifetimeUnder, PkiMount, seconds } from './pki-mount.ts';
 import type { VaultDependencies } from './ports.ts';
 import { type CaFields, ensureRoot, isSelfIssued, readChainAbove } from './root.ts';
 import { VaultSession } from './session.ts';
@@ -61,7 +61,7 @@ export class VaultCaProvider implements CaProvider {
   }
 
   async generateRoot(signal?: AbortSignal): Promise<string> {
-    const { config, clusterId, mount, rootMount } = must(this.#configured);
+    const { config, clusterId, mount, rootMount } = initialized(this.#configured);
     const { clock, logger, random } = this.#deps;
     const uri = formatSpiffeId({ kind: 'signing', trustDomain: trustDomainOf(clusterId) });
     const newCaFields = (): CaFields => ({
@@ -78,19 +78,19 @@ export class VaultCaProvider implements CaProvider {
   }
 
   async rootChain(signal?: AbortSignal): Promise<string> {
-    return readChainAbove(must(this.#configured).rootMount, must(this.#rooted).root, signal);
+    return readChainAbove(initialized(this.#configured).rootMount, initialized(this.#rooted).root, signal);
   }
 
   async activeLeafSigningCert(signal?: AbortSignal): Promise<string> {
-    return (await must(this.#rooted).intermediate.refresh(signal)).pem;
+    return (await initialized(this.#rooted).intermediate.refresh(signal)).pem;
   }
 
   async renewIntermediate(signal?: AbortSignal): Promise<string> {
-    return (await must(this.#rooted).intermediate.renew(signal)).pem;
+    return (await initialized(this.#rooted).intermediate.renew(signal)).pem;
   }
 
   async sign(request: LeafSigningRequest, signal?: AbortSignal): Promise<string> {
-    const { intermediate } = must(this.#rooted);
+    const { intermediate } = initialized(this.#rooted);
     const issuer = await intermediate.current(signal);
     try {
       return await this.#signWith(issuer, request, signal);
@@ -113,7 +113,7 @@ export class VaultCaProvider implements CaProvider {
       );
     }
     const certificate = encodePem('CERTIFICATE', root.raw);
-    const answer = await must(this.#configured).rootMount.send('sudo', 'root/sign-self-issued', signal, { certificate });
+    const answer = await initialized(this.#configured).rootMount.send('sudo', 'root/sign-self-issued', signal, { certificate });
     return answer.textAt('data', 'certificate');
   }
 
@@ -128,7 +128,7 @@ export class VaultCaProvider implements CaProvider {
 
   /** Deletes the intermediate. The root stays, because it may be older than the mesh and have other uses. */
   async cleanup(signal?: AbortSignal): Promise<void> {
-    const { mount } = must(this.#configured);
+    const { mount } = initialized(this.#configured);
     await this.#rooted?.intermediate.remove(signal);
     await mount.attempt('unmount the unused secrets engine', unmountIfUnused(mount, signal));
   }
@@ -138,7 +138,7 @@ export class VaultCaProvider implements CaProvider {
   }
 
   async #signWith(issuer: Issuer, { csr, id }: LeafSigningRequest, signal: AbortSignal | undefined): Promise<string> {
-    const { config, mount } = must(this.#configured);
+    const { config, mount } = initialized(this.#configured);
     const answer = await mount.send('write', `issuer/${issuer.id}/sign/${LEAF_ROLE}`, signal, {
       csr: encodePem(CSR_LABEL, csr.raw),
       uri_sans: [formatSpiffeId(id)],
@@ -177,9 +177,4 @@ async function unmountIfUnused(mount: PkiMount, signal: AbortSignal | undefined)
     if (!hasStatus(error, 404)) throw error;
     await mount.manage('delete', '', signal);
   }
-}
-
-function must<Value>(value: Value | undefined): Value {
-  if (value === undefined) throw new PkiError('not-initialized', 'provider not initialized');
-  return value;
 }

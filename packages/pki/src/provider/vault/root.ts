@@ -1,5 +1,5 @@
-import { type ParsedCertificate, parseCertificate } from '../../certificate/index.ts';
-import { decodePem, encodePem } from '../../pem/index.ts';
+import { parseCertificate, type ParsedCertificate } from '../../certificate/parse.ts';
+import { decodePem, encodePem } from '../../pem/pem.ts';
 import { type PkiMount, seconds } from './pki-mount.ts';
 
 /** The fields that give a new CA certificate its name, trust domain and kind of key. */

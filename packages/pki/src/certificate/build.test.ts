@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { generatePrivateKey } from '../keys/index.ts';
+import { generatePrivateKey } from '../keys/keys.ts';
 import { hasOpenssl, openssl } from '../testing/openssl.ts';
-import { type AgentCaOptions, buildAgentCa, buildHostCertificate, parseCertificate, permitsDnsName, permittedDomainsOf } from './index.ts';
+import { type AgentCaOptions, buildAgentCa, buildHostCertificate } from './build.ts';
+import { permitsDnsName, permittedDomainsOf } from './name-constraints.ts';
+import { parseCertificate } from './parse.ts';
 
 const NOW_MS = Date.now();
 const DAY_MS = 24 * 3_600_000;

@@ -2,12 +2,31 @@ import { createHash, createPrivateKey, createPublicKey, generateKeyPair, type Ke
 import { promisify } from 'node:util';
 import { Secret } from '@lictor/protocol/internal';
 import { PkiError } from '../errors.ts';
-import { decodePem, encodePem } from '../pem/index.ts';
-import { DEFAULT_KEY_BITS, DEFAULT_KEY_TYPE, EC_KEY_BITS, type KeyInfo, type KeyType, type PrivateKey, RSA_KEY_BITS } from './types.ts';
+import { decodePem, encodePem } from '../pem/pem.ts';
+
+export type KeyType = 'ec' | 'rsa';
+
+export const DEFAULT_KEY_TYPE: KeyType = 'ec';
+export const DEFAULT_KEY_BITS = 256;
+export const EC_KEY_BITS: readonly number[] = [224, 256, 384, 521];
+export const RSA_KEY_BITS: readonly number[] = [2048, 4096];
+
+export interface KeyInfo {
+  readonly type: KeyType;
+  readonly bits: number;
+}
+
+/** A private key for signing, with the PEM text for storing and sending it. */
+export interface PrivateKey extends KeyInfo {
+  readonly key: KeyObject;
+  /** SEC 1 (`EC PRIVATE KEY`) or PKCS #1 (`RSA PRIVATE KEY`), as Consul writes them. */
+  readonly pem: Secret;
+}
 
 const generate = promisify(generateKeyPair);
 const CURVES: Readonly<Record<number, string>> = { 224: 'secp224r1', 256: 'prime256v1', 384: 'secp384r1', 521: 'secp521r1' };
-const LABELS: Readonly<Record<string, 'sec1' | 'pkcs1' | 'pkcs8'>> = {
+/** The encodings of private keys by the label of their PEM block. */
+export const KEY_ENCODINGS: Readonly<Record<string, 'sec1' | 'pkcs1' | 'pkcs8'>> = {
   'EC PRIVATE KEY': 'sec1',
   'RSA PRIVATE KEY': 'pkcs1',
   'PRIVATE KEY': 'pkcs8',
@@ -35,7 +54,7 @@ export async function generatePrivateKey(type: KeyType = DEFAULT_KEY_TYPE, bits:
  */
 export function parsePrivateKey(pem: Secret): PrivateKey {
   const block = firstKeyBlock(pem);
-  const type = LABELS[block.label];
+  const type = KEY_ENCODINGS[block.label];
   if (type === undefined) throw new PkiError('invalid-key', `unknown PEM block type for signing key: ${block.label}`);
   let key: KeyObject;
   try {
