@@ -30,13 +30,14 @@ export interface EntrySource<Desired extends DesiredEntry = DesiredEntry> {
 export type EntryReconcilerDeps = Pick<ControllerContext, 'servers' | 'clock' | 'random' | 'logger' | 'signal'>;
 
 /**
- * Keeps config entries in the state that a source desires, until the signal aborts. It deletes what the source does not want, so it must be created
- * only when the source knows all desired entries.
+ * Keeps config entries in the state that a source desires, until the signal aborts. It deletes what the source does not want, so
+ * it must be created only when the source knows all desired entries.
  *
  * 1. Every change of an entry at the servers, and every `refresh`, leads to a new attempt. A failed attempt is repeated, so entries that
  *    depend on each other settle in any order.
  * 2. An entry that is as desired is not written, and every write is a compare-and-set.
- * 3. An entry without the owner's meta is touched only when the desired state allows it, or when a person has overwritten one that this reconciler held.
+ * 3. An entry without the owner's meta is touched only when the desired state allows it, or when a person has overwritten one that
+ *    this reconciler held.
  */
 export class EntryReconciler<Desired extends DesiredEntry = DesiredEntry> {
   readonly #source: EntrySource<Desired>;

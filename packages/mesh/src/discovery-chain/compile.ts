@@ -7,7 +7,7 @@ import {
   type RouterNode,
   type ServiceRoute,
 } from '@lictor/protocol/internal';
-import { isHttpLike } from '../config-entry/kinds/meta.ts';
+import { isHttpLike } from '../field-rules.ts';
 import { hashInteger, hashString, hashStruct } from '../go-hash.ts';
 import { quote } from '../problems.ts';
 import { ChainError, readEntry, type StoredRoute } from './entries.ts';

@@ -1,10 +1,10 @@
 import { mapInSteps, memoised, type Steps } from '@lictor/base';
 import type { ConfigEntry } from '@lictor/protocol/internal';
-import { isHttpLike } from '../config-entry/kinds/meta.ts';
 import type { ResourceReference } from '../config-entry/kinds/resource-reference.ts';
 import type { RouteBackend } from '../config-entry/kinds/route-backend.ts';
 import type { TcpRoute } from '../config-entry/kinds/tcp-route.ts';
 import { type ConfigEntryLookup, protocolOf, readEntry } from '../discovery-chain/entries.ts';
+import { isHttpLike } from '../field-rules.ts';
 import { composeRoute } from './compose.ts';
 import { type Condition, falseCondition, trueCondition } from './conditions.ts';
 import { decodeHttpRoute, decodeTcpRoute, type EdgeEntries } from './entries.ts';

@@ -5,7 +5,7 @@ import { compileFilter } from './compile.ts';
 import { at, BOOL, fields, type FieldType, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
 import { FilterError } from './filter-error.ts';
 import { type Expression, type MatchExpression, parseExpression } from './parse.ts';
-import * as types from './types.ts';
+import * as types from '../filter-types.ts';
 
 function problem(expression: string, type: FilterType = types.nodeFilterType): string {
   try {

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { WILDCARD } from '@lictor/protocol/internal';
-import { countSet, findMethodsProblem, requireName, validateMeta } from '../config-entry/kinds/meta.ts';
+import { countSet, findMethodsProblem, requireName, validateMeta } from '../field-rules.ts';
 import { type FieldPath, findMetaProblems, invalidField, META_VALUE_MAX_BYTES, quote, rejectedAt, rejectProblems } from '../problems.ts';
 import { compileRegex } from '../regex.ts';
 import type { IntentionSourceFields, ServiceIntentions } from './entry-schema.ts';

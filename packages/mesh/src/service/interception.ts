@@ -10,7 +10,7 @@ import {
   upstreamId,
   type UpstreamSnapshot,
 } from '@lictor/protocol/internal';
-import { isHttpLike } from '../config-entry/kinds/meta.ts';
+import { isHttpLike } from '../field-rules.ts';
 import type { Warn } from '../proxy-settings/opaque-config.ts';
 import { destinationServerName } from './transparent.ts';
 

@@ -1,10 +1,10 @@
 import type { schema } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
 import { quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { findCaProblem } from './certificates.ts';
 import { gatewayJwt } from './common.ts';
-import { validateMeta } from './meta.ts';
 import { resourceReference, status } from './resource-reference.ts';
 import { gatewayTls, isServerName, sds, validateTlsParameters } from './tls-parameters.ts';
 import { gatewayLimits, validateGatewayLimits } from './upstream-config.ts';

@@ -1,8 +1,8 @@
 import type { schema } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { commonFields, kept, list, object, string } from '../../fields.ts';
 import { type FieldPath, invalidField, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { validateMeta } from './meta.ts';
 
 const entrySchema = object({
   ...commonFields,

@@ -1,4 +1,5 @@
 import type { schema } from '@lictor/protocol/internal';
+import { isDomainName, isHttpMethod, validateMeta } from '../../field-rules.ts';
 import {
   boolean,
   commonFields,
@@ -17,7 +18,6 @@ import {
 import { quote, rejected, rejectedAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { gatewayJwt } from './common.ts';
-import { isDomainName, isHttpMethod, validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
 import { backendFields, validateBackend } from './route-backend.ts';
 import { gatewayServiceTls } from './tls-parameters.ts';

@@ -1,9 +1,9 @@
 import { foldName, type schema } from '@lictor/protocol/internal';
+import { isDomainName, isHttpLike, validateMeta } from '../../field-rules.ts';
 import { commonFields, integer, kept, list, object, pointer, port, record, string } from '../../fields.ts';
 import { invalidField, quote, rejected, rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
-import { isDomainName, isHttpLike, validateMeta } from './meta.ts';
 import { gatewayServiceTls, gatewayTls, validateTlsParameters } from './tls-parameters.ts';
 import { passiveHealthCheck } from './upstream-config.ts';
 

@@ -1,8 +1,8 @@
 import type { schema } from '@lictor/protocol/internal';
+import { countSet, requireName, validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
 import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { countSet, requireName, validateMeta } from './meta.ts';
 
 const remote = object({
   URI: string(),

@@ -1,8 +1,8 @@
 import { schema } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, kept, list, object, pointer, string } from '../../fields.ts';
 import { rejected, rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { validateMeta } from './meta.ts';
 import { validateTlsParameters } from './tls-parameters.ts';
 
 const tlsDirection = object({ TLSMinVersion: string(), TLSMaxVersion: string(), CipherSuites: list(string()), ECDHCurves: list(string()) });

@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { LictorError, schema } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
 import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
@@ -13,7 +14,6 @@ import {
   validateMutualTlsMode,
 } from './common.ts';
 import { validateLocalityMode } from './load-balancer.ts';
-import { validateMeta } from './meta.ts';
 
 export const PROXY_DEFAULTS_NAME = 'global';
 

@@ -1,9 +1,9 @@
 import { messageOf } from '@lictor/base';
 import type { schema } from '@lictor/protocol/internal';
+import { countSet } from '../../field-rules.ts';
 import { integer, list, object, string } from '../../fields.ts';
 import { type FieldPath, type FieldProblem, fieldProblem } from '../../problems.ts';
 import { compileRegex } from '../../regex.ts';
-import { countSet } from './meta.ts';
 
 const rate = { RequestsPerSecond: integer(), RequestsMaxBurst: integer() };
 const routeSchema = object({ PathExact: string(), PathPrefix: string(), PathRegex: string(), ...rate });

@@ -1,9 +1,9 @@
 import { parseHostPort } from '@lictor/base';
 import type { schema } from '@lictor/protocol/internal';
+import { isHttpLike } from '../../field-rules.ts';
 import { kept, list, object, string, toggle } from '../../fields.ts';
 import { quote, rejected } from '../../problems.ts';
 import { findCaProblem } from './certificates.ts';
-import { isHttpLike } from './meta.ts';
 
 const MAX_ALT_NAMES = 16;
 const HOST = /^[\w.:-]{1,253}$/;

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
 import type { schema } from '@lictor/protocol/internal';
+import { requireName } from '../../field-rules.ts';
 import { commonFields, integer, kept, list, object, pointer, port, string, toggle, unselectable } from '../../fields.ts';
 import { type FieldProblem, findMetaProblems, rejectedAt, rejectProblems } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { envoyExtensions, expose, findExtensionProblems, meshGateway, transparentProxy, validateMutualTlsMode } from './common.ts';
-import { requireName } from './meta.ts';
 import { findRateLimitProblems, rateLimitsSchema } from './rate-limits.ts';
 import { findUpstreamConfigProblems, normaliseUpstreamConfig, upstreamConfig } from './upstream-config.ts';
 

@@ -1,9 +1,9 @@
 import { foldName } from '@lictor/protocol/internal';
+import { requireName, validateMeta } from '../../field-rules.ts';
 import { commonFields, float, kept, list, object, pointer, string } from '../../fields.ts';
 import { quote, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
-import { requireName, validateMeta } from './meta.ts';
 
 const entrySchema = object({
   ...commonFields,

@@ -1,8 +1,8 @@
 import type { schema } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { commonFields, kept, list, object, pointer } from '../../fields.ts';
 import { quote, rejectedAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { validateMeta } from './meta.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';
 import { backendFields, validateBackend } from './route-backend.ts';
 import { gatewayServiceTls } from './tls-parameters.ts';

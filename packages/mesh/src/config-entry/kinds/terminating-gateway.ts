@@ -1,8 +1,8 @@
 import { foldName } from '@lictor/protocol/internal';
+import { validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, kept, list, object, string } from '../../fields.ts';
 import { quote, rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
-import { validateMeta } from './meta.ts';
 
 const entrySchema = object({
   ...commonFields,

@@ -1,4 +1,4 @@
-import { findMetaProblems, quote, rejectedAt, rejectProblems } from '../../problems.ts';
+import { findMetaProblems, quote, rejectedAt, rejectProblems } from './problems.ts';
 
 /** @throws LictorError `rejected` when an entry's metadata exceeds the limits */
 export function validateMeta(meta: Readonly<Record<string, string>>): void {

@@ -1,7 +1,7 @@
 import { connectProxyConfig, flatInstance, healthCheck, node, nodeService, typeOf } from '@lictor/protocol/internal';
-import { envoyExtensionSchema } from '../config-entry/kinds/common.ts';
-import { serviceDefaultsSchema } from '../config-entry/kinds/service-defaults.ts';
-import { at, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './field-type.ts';
+import { envoyExtensionSchema } from './config-entry/kinds/common.ts';
+import { serviceDefaultsSchema } from './config-entry/kinds/service-defaults.ts';
+import { at, fields, fieldsOf, type FilterType, INT, STRING, STRING_LIST, STRING_MAP } from './filter/field-type.ts';
 
 const envoyExtension = fields(fieldsOf(envoyExtensionSchema));
 const special = new Map([[typeOf(connectProxyConfig.fields.EnvoyExtensions), { kind: 'list', item: envoyExtension } as const]]);
