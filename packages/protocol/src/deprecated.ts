@@ -1,4 +1,7 @@
 // A release has exported these names, so they go on working. New code does not use them.
+import type { LictorError } from './errors.ts';
+import { METHODS, RetryBudget, type RetryBudgetOptions, type RpcContract, type RpcMethod, type ServerRpc } from './rpc/index.ts';
+
 export {
   /** @deprecated Only Lictor's own packages need this. */
   doneWithin,
@@ -398,16 +401,10 @@ export {
   type ManualIpsReply,
   /** @deprecated Only Lictor's own packages need this. */
   mayRepeat,
-  /** @deprecated Use `METHODS`, which tells apart what a method does and whether it may be repeated. */
-  METHOD_KINDS,
   /** @deprecated Only Lictor's own packages need this. */
   type MethodRules,
   /** @deprecated Only Lictor's own packages need this. */
   METHODS,
-  /** @deprecated Use `RetryBudget`. */
-  Patience,
-  /** @deprecated Use `RetryBudgetOptions`. */
-  type PatienceOptions,
   /** @deprecated Only Lictor's own packages need this. */
   pauseBeforeRetry,
   /** @deprecated Only Lictor's own packages need this. */
@@ -434,8 +431,6 @@ export {
   type RpcContract,
   /** @deprecated Only Lictor's own packages need this. */
   rulesOf,
-  /** @deprecated Use `ServerRpc`. */
-  type ServerPort,
   /** @deprecated Only Lictor's own packages need this. */
   type ServiceInstance,
   /** @deprecated Only Lictor's own packages need this. */
@@ -465,3 +460,22 @@ export {
   /** @deprecated Only Lictor's own packages need this. */
   isSameName,
 } from './service-name.ts';
+
+/** @deprecated Use `RetryBudget`. */
+export class Patience extends RetryBudget {
+  /** @deprecated Use `remainingMs`. */
+  restMs(failure: LictorError | undefined): number {
+    return this.remainingMs(failure);
+  }
+}
+
+/** @deprecated Use `RetryBudgetOptions`. */
+export type PatienceOptions = RetryBudgetOptions;
+
+/** @deprecated Use `ServerRpc`. */
+export type ServerPort = ServerRpc;
+
+/** @deprecated Use `METHODS`, which tells apart what a method does and whether it may be repeated. */
+export const METHOD_KINDS = Object.fromEntries(
+  Object.entries(METHODS).map(([method, { isRepeatable }]) => [method, isRepeatable ? 'read' : 'write']),
+) as { readonly [M in RpcMethod]: RpcContract[M]['kind'] };

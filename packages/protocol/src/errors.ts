@@ -81,7 +81,46 @@ export class UnknownMethodError extends LictorError {
   }
 }
 
+/** A rate limit has refused a call that another server may still take. */
+export class RetryElsewhereError extends LictorError {
+  static readonly MESSAGE = 'rate limit exceeded, try again later or against a different server';
+
+  constructor() {
+    super('rate-limited', RetryElsewhereError.MESSAGE);
+  }
+}
+
+/** A rate limit of the leader has refused a write. */
+export class RetryLaterError extends LictorError {
+  static readonly MESSAGE = 'rate limit exceeded for operation that can only be performed by the leader, try again later';
+
+  constructor() {
+    super('unavailable', RetryLaterError.MESSAGE);
+  }
+}
+
+/** The token that a request is about does not exist. */
+export class TokenMissingError extends LictorError {
+  static readonly MESSAGE = 'token does not exist: ACL not found';
+
+  constructor() {
+    super('permission-denied', TokenMissingError.MESSAGE);
+  }
+}
+
+export function rejected(message: string, options?: ErrorOptions): LictorError {
+  return new LictorError('rejected', message, options);
+}
+
+export function cancelled(): LictorError {
+  return new LictorError('cancelled', 'request cancelled');
+}
+
 /** Checks an invariant, also in production. A failure is a bug in Lictor. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new LictorError('internal', `assertion failed: ${message}`);
 }
+
+/** The answer of the command line, the HTTP API and gRPC to a use of Consul's v2 resource API. */
+export const NO_RESOURCE_API =
+  "Consul's v2 resource API is not part of Lictor: use config entries and the catalog, with the HTTP API below /v1/";

@@ -1,11 +1,7 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { type CertificateLife, expiresSoon, secondsLeft } from './api/certificate-life.ts';
-export * from './api/doctor-facts.ts';
-export type { DoctorCheck, DoctorFinding, DoctorReport } from './api/doctor.ts';
 export * from './api/index.ts';
 export * from './api/proxy-service.ts';
 export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
-export { createSidecarLookup } from './api/sidecars.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration, formatDuration, parseDuration } from './encoding/duration.ts';
 export { foldKey } from './encoding/fold-key.ts';
@@ -18,15 +14,11 @@ export { jsonInteger } from './encoding/json-integer.ts';
 export { MSGPACK_OPTIONS } from './encoding/msgpack-options.ts';
 export { decodeInputText, decodeText, TextEncodingError } from './encoding/text.ts';
 export { ENVOY_VERSIONS, envoyVersionWarning } from './envoy-versions.ts';
-export { assert, ERROR_CODES, type ErrorCode, LictorError, UnknownMethodError } from './errors.ts';
+export * from './errors.ts';
 export { hostOfMember, isServerMember, type Member, type MemberStatus, portOfMember } from './member.ts';
 export { DEV_RAFT_TIMING, raftTiming, type RaftTiming } from './raft-timing.ts';
 export * from './remote-exec.ts';
-export { NO_RESOURCE_API } from './resource-api.ts';
-export type { AutoConfigReply, AutoConfigRequest, AutoConfigSettings } from './rpc/auto-config-contract.ts';
-export type { ConfigEntryHash, ConfigEntryId, ConfigReplicationStatus } from './rpc/federation-contract.ts';
 export * from './rpc/index.ts';
-export { METHOD_KINDS } from './rpc/methods.ts';
 export * from './schema/index.ts';
 export * as schema from './schema/index.ts';
 export { locateFaults, withHint } from './schema/locate-faults.ts';

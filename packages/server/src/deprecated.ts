@@ -8,8 +8,6 @@ export {
   raftTiming,
 } from '@lictor/protocol';
 export type {
-  /** @deprecated Use `MemberPool`. */
-  NodeDirectory,
   /** @deprecated Use `Member` of `@lictor/protocol`. */
   NodeMember,
   /** @deprecated Use `ServerStatus`. */
@@ -72,6 +70,8 @@ export type {
   PoolKeyring,
 } from './rpc/endpoints/operator-keyring.ts';
 export type {
+  /** @deprecated Use `MemberPool`. */
+  NodeDirectory,
   /** @deprecated Use `ServerDeps`. */
   ServerDeps as ServerPorts,
-} from './server.ts';
+} from './public.ts';

@@ -22,13 +22,6 @@ function put(server: TestServer, key: string, text: string): Promise<{ readonly 
   return server.port.call('KVS.Apply', { operation: 'set', entry });
 }
 
-describe('createServerConfig', () => {
-  it('takes the interval of heartbeats under its first name, too', () => {
-    expect(createServerConfig({ greetEveryMs: 50 }).serverHeartbeatIntervalMs).toBe(50);
-    expect(createServerConfig({ greetEveryMs: 50, serverHeartbeatIntervalMs: 70 }).serverHeartbeatIntervalMs).toBe(70);
-  });
-});
-
 describe('a server in memory', () => {
   it('answers a read with the value that was written, and with the index of the write', async () => {
     const server = await start();

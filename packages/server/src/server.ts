@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
-import { allowAll, type Authorizer } from '@lictor/mesh/internal';
+import { allowAll } from '@lictor/mesh/internal';
 import type { CaProviderFactory } from '@lictor/pki/internal';
 import {
   type DiskUsage,
@@ -12,7 +12,7 @@ import {
 } from '@lictor/protocol/internal';
 import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
-import { type MemberPool, type NodeDirectory, poolOfNodes, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
+import { type MemberPool, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
 import type { ServerCandidates } from './cluster/discovery.ts';
 import type { ClusterNetwork, RouteTo } from './cluster/network.ts';
 import { UsageReporter } from './cluster/usage-reporter.ts';
@@ -21,7 +21,7 @@ import { type Consensus, diskStorage, memoryStorage, RaftConsensus, type RaftSto
 import type { GatewayFederation } from './federation/types.ts';
 import { type DatacenterDirectory, singleDatacenterDirectory } from './forward/datacenters.ts';
 import { COMMAND_HANDLERS } from './fsm/commands/index.ts';
-import { FEATURE_LEVEL, hasFeature } from './fsm/features.ts';
+import { hasFeature } from './fsm/features.ts';
 import { Fsm } from './fsm/fsm.ts';
 import { createLeader } from './leader/leader.ts';
 import { TrafficObserver } from './observed-traffic/observer.ts';
@@ -78,8 +78,6 @@ export interface ServerDeps {
   readonly candidates?: ServerCandidates;
   /** The gossip pool of this datacenter. Default: a pool of the servers alone. */
   readonly pool?: MemberPool;
-  /** @deprecated Use `pool`. */
-  readonly nodes?: NodeDirectory;
   /** The servers of all datacenters. Default: only this one. */
   readonly datacenters?: DatacenterDirectory;
   /** The WAN pool, when other datacenters are reached through their mesh gateways. Default: they are dialled directly. */
@@ -98,8 +96,6 @@ export interface ServerDeps {
   readonly snapshotPlan?: SnapshotPlan | undefined;
   /** Resolves tokens to their permissions. Default: the ACL system; while that is disabled, every token has all permissions. */
   readonly tokens?: TokenResolver;
-  /** @deprecated Use `tokens`, whose changes also reach blocked queries. */
-  readonly resolveToken?: (token: Secret) => Authorizer;
 }
 
 /** One server of a cluster: its replicated state, its RPC endpoints and its leader tasks. */
@@ -126,9 +122,9 @@ export interface Server {
   /** Changes when Raft takes snapshots and how many log entries it keeps. */
   setSnapshotLimits(limits: SnapshotLimits): void;
   /** Changes the rates at which this server takes reads and writes. */
-  setRequestLimits?(limits: RequestLimits): void;
+  setRequestLimits(limits: RequestLimits): void;
   /** Returns what `lictor doctor` needs to know of this server's disk and memory. */
-  vitals?(): ServerVitals;
+  vitals(): ServerVitals;
   /** Leaves the cluster: transfers leadership, and waits until the other servers have removed this one. */
   leave(): Promise<void>;
   /** Ends running calls and leader tasks, and closes ports and files. The server stays a member of its cluster unless it has left. */
@@ -139,9 +135,7 @@ export interface Server {
  * Creates a server, which does nothing before `start`.
  * @throws LictorError `invalid-argument` for invalid dependencies, such as a CA provider named `consul`
  */
-export function createServer(settings: ServerConfig, given: ServerDeps): Server {
-  // Programs written for the first release build their settings without `featureLevel`.
-  const config: ServerConfig = { featureLevel: FEATURE_LEVEL, ...settings };
+export function createServer(config: ServerConfig, given: ServerDeps): Server {
   const { clock, random, metrics, network, routeTo, candidates, federation } = given;
   const logger = given.logger.named('server');
   const ports = { clock, random, metrics, logger };
@@ -171,7 +165,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
   void consensus.failed.then(given.onFailure);
   // The ACL system needs the forwarder, which is created later. It makes no call before `start`.
   const server: ServerRpc = { call: (...call) => forwarder.call(...call) };
-  const pool = given.pool ?? (given.nodes === undefined ? poolOfServers(cluster.directory) : poolOfNodes(given.nodes));
+  const pool = given.pool ?? poolOfServers(cluster.directory);
   const leader = createLeader(config, {
     ...ports,
     caLogger: given.logger.named('connect.ca'),
@@ -210,7 +204,7 @@ export function createServer(settings: ServerConfig, given: ServerDeps): Server 
     clientSettings: given.clientSettings ?? (() => ({ Settings: {}, Secrets: {} })),
     traffic,
     taps,
-    tokens: given.tokens ?? resolver ?? { resolve: given.resolveToken ?? (() => allowAll) },
+    tokens: given.tokens ?? resolver ?? { resolve: () => allowAll },
   });
   cluster.serve({
     servers: forServers,

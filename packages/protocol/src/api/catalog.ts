@@ -1,12 +1,15 @@
 import {
   always,
   boolean,
+  completeObject,
+  float,
   type Immutable,
   type Infer,
   integer,
   list,
   nullable,
   object,
+  oneOf,
   optional,
   record,
   type Schema,
@@ -125,3 +128,37 @@ export const deregisterRequest = object({
   Partition: string(),
 });
 export type DeregisterRequest = Infer<typeof deregisterRequest>;
+
+/** A Vivaldi network coordinate. All values are in seconds. */
+export const coordinate = completeObject({ Vec: list(float(), 64), Error: float(), Adjustment: float(), Height: float() });
+export type Coordinate = Infer<typeof coordinate>;
+
+export const nodeCoordinate = completeObject({ Node: string(), Segment: string(), Coord: coordinate });
+export type NodeCoordinate = Readonly<Infer<typeof nodeCoordinate>>;
+
+/** Body of PUT /v1/coordinate/update. */
+export const coordinateUpdateRequest = object({ Node: string(), Segment: string(), Partition: string(), Coord: coordinate });
+export type CoordinateUpdateRequest = Infer<typeof coordinateUpdateRequest>;
+
+/** A service that a gateway exposes, as GET /v1/catalog/gateway-services/:gateway lists it. Empty fields are omitted. */
+export const gatewayService = object({
+  Gateway: object({ Name: string() }),
+  Service: object({ Name: string() }),
+  GatewayKind: oneOf('ingress-gateway', 'terminating-gateway'),
+  /** The listener's port; only for ingress gateways. */
+  Port: optional(integer()),
+  Protocol: optional(string()),
+  Hosts: optional(list(string())),
+  /** The TLS files for connections to the service; only for terminating gateways. */
+  CAFile: optional(string()),
+  CertFile: optional(string()),
+  KeyFile: optional(string()),
+  SNI: optional(string()),
+  AutoHostRewrite: optional(boolean() as Schema<true>),
+  /** Set when the gateway's entry exposes the service through the wildcard. */
+  FromWildcard: optional(boolean() as Schema<true>),
+  /** `service` when it has instances, `destination` when it is only defined by the `Destination` of service-defaults. */
+  ServiceKind: optional(oneOf('service', 'destination')),
+  ...raftIndex,
+});
+export type GatewayService = Immutable<Infer<typeof gatewayService>>;

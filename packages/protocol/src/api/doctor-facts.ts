@@ -1,5 +1,15 @@
 import { boolean, type Immutable, type Infer, integer, list, nullable, object, oneOf, optional, string } from '../schema/index.ts';
 
+/** What the schedule of snapshots has done so far, whichever servers have led. */
+export const scheduleStatus = object({
+  /** The newest snapshot that was read back and verified. */
+  last: nullable(object({ location: string(), takenAtMs: integer() })),
+  /** The number of attempts in a row that have failed, and the error of the last of them with the name of its server. */
+  failures: integer(0),
+  error: string(),
+});
+export type ScheduleStatus = Immutable<Infer<typeof scheduleStatus>>;
+
 /** The most findings that one check lists, and so the most items that servers send for it. */
 export const MAX_FINDINGS = 100;
 

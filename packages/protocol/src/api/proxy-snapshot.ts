@@ -3,7 +3,7 @@ import type { ConfigEntry } from './config-entry.ts';
 import type { CaRoots, IssuedCert } from './connect-ca.ts';
 import type { ChainLoadBalancer, DiscoveryChain } from './discovery-chain.ts';
 import type { BackendSettings, EdgeConfig } from './edge-gateway.ts';
-import type { GatewayService } from './gateway.ts';
+import type { GatewayService } from './catalog.ts';
 import type { AuditScope, Intention } from './intention.ts';
 import type { ImportedService, PeerTrustBundle } from './peering.ts';
 import type { NodeService } from './service.ts';

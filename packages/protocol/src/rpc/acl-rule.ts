@@ -51,3 +51,8 @@ export function named(name: string, refusal: string): string {
   if (name === '') throw new LictorError('rejected', refusal);
   return name;
 }
+
+export const aclWrite = required(() => accessTo('acl', 'write'));
+export const operatorRead = required(() => accessTo('operator', 'read'));
+export const operatorWrite = required(() => accessTo('operator', 'write'));
+export const readableInstances = filtered('node:read', 'service:read');

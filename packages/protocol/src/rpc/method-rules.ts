@@ -1,6 +1,5 @@
 import { guard, object, string } from '../schema/index.ts';
 import type { AclRule } from './acl-rule.ts';
-import type { IdempotentMethod, RpcContract, RpcMethod, RpcRequest } from './contract.ts';
 
 /**
  * Which server may execute a method. `any-server` is the one that is asked, and `leader` only the leader. `consistent-read` is the leader,
@@ -21,6 +20,8 @@ export interface MethodRules<Request> {
   readonly isPerToken?: boolean;
   /** Clients use the answer's index for compare-and-set, so it has to be the row's index, even if the caller's token changed later. */
   readonly hasRowIndex?: boolean;
+  /** Most changes of what the method reads leave its answer equal. The last value object is then reused, so that it wakes no proxy. */
+  readonly reusesEqualValue?: boolean;
   readonly acl: AclRule<Request>;
   /**
    * Whether a value from the network is a request of this method. Others are refused before anything else reads them. A field that a later
@@ -29,9 +30,12 @@ export interface MethodRules<Request> {
   readonly isRequest: (value: unknown) => value is Request;
 }
 
-/** The rules of every method of the contract. A method without a row does not compile. */
-export type MethodTable = { readonly [M in RpcMethod]: MethodRules<RpcRequest<M>> & { readonly kind: KindOf<M> } };
-type KindOf<M extends RpcMethod> = M extends IdempotentMethod ? 'idempotent' : RpcContract[M]['kind'];
+/** The rules of every method of a contract. A method without a row does not compile. */
+export type MethodTable<Contract extends Record<keyof Contract, Signature>> = {
+  readonly [M in keyof Contract]: MethodRules<Contract[M]['request']> & { readonly kind: KindOf<Contract[M]> };
+};
+type Signature = { readonly kind: 'read' | 'write'; readonly request: unknown };
+type KindOf<Method extends Signature> = 'isIdempotent' extends keyof Method ? 'idempotent' : Method['kind'];
 
 export const READ = { kind: 'read', isRepeatable: true, runsOn: 'consistent-read' } as const;
 export const LOOKUP = { ...READ, isLookup: true } as const;
@@ -41,4 +45,5 @@ export const WRITE = { kind: 'write', isRepeatable: false, runsOn: 'leader' } as
 export const IDEMPOTENT = { kind: 'idempotent', isRepeatable: true, runsOn: 'consistent-read' } as const;
 
 export const nothing = guard(object({}));
+export const byName = guard(object({ name: string() }));
 export const byId = guard(object({ id: string() }));

@@ -41,3 +41,15 @@ export interface CallOptions {
   /** Asks for the `updates` of a read. A server that offers them answers at once, and any other blocks as `query` says. Default: false. */
   readonly wantsUpdates?: boolean;
 }
+
+export interface WaitLimits {
+  /** The wait time in ms of calls without `maxWaitMs` or with 0. */
+  readonly defaultWaitMs: number;
+  /** The longest allowed wait time in ms. */
+  readonly maxWaitMs: number;
+}
+
+/** The wait time of a blocking call in ms, without jitter. */
+export function waitTimeMs(askedMs: number | undefined, { defaultWaitMs, maxWaitMs }: WaitLimits): number {
+  return askedMs === undefined || askedMs <= 0 ? defaultWaitMs : Math.min(askedMs, maxWaitMs);
+}

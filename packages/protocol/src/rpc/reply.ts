@@ -22,7 +22,7 @@ export interface Write<Request, Value> {
 export interface ReadReply<Value> {
   readonly meta: QueryMeta;
   readonly value: Value;
-  /** Present when the caller has asked for it with `wantsValidity`, and a server in the same process can vouch for the answer. */
+  /** Present when the caller has asked for it with `wantsValidity`, and a server in the same process can revalidate the answer. */
   readonly validity?: Validity;
   /** Present when the caller has asked for it with `wantsUpdates`, and the server offers it. The caller has to `follow` or `cancel` it. */
   readonly updates?: Subscription;

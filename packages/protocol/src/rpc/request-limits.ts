@@ -1,5 +1,5 @@
 import { type FairQueueLimits, longestBackoffMs } from '@lictor/base';
-import { LictorError } from '../errors.ts';
+import { type LictorError, RetryElsewhereError, RetryLaterError } from '../errors.ts';
 
 export const REQUEST_LIMIT_MODES = ['disabled', 'permissive', 'enforcing'] as const;
 
@@ -27,26 +27,22 @@ export const WRITE_ADMISSION: FairQueueLimits = {
 /** The work of a write apart from its body, as the bytes that cost as much. */
 export const WRITE_OVERHEAD_BYTES = 12 * KIB;
 
-// Errors cross the network with the codes that all releases know, so these two are told from others by their messages, which are Consul's.
-const RETRY_ELSEWHERE = 'rate limit exceeded, try again later or against a different server';
-const RETRY_LATER = 'rate limit exceeded for operation that can only be performed by the leader, try again later';
-
 /** The refusal of a call that another server may still take. */
 export function retryElsewhere(): LictorError {
-  return new LictorError('rate-limited', RETRY_ELSEWHERE);
+  return new RetryElsewhereError();
 }
 
 /** The leader's refusal of a write. */
 export function retryLater(): LictorError {
-  return new LictorError('unavailable', RETRY_LATER);
+  return new RetryLaterError();
 }
 
 export function isRetryElsewhere(error: LictorError | undefined): boolean {
-  return error?.message === RETRY_ELSEWHERE;
+  return error instanceof RetryElsewhereError;
 }
 
 export function isRetryLater(error: LictorError | undefined): boolean {
-  return error?.message === RETRY_LATER;
+  return error instanceof RetryLaterError;
 }
 
 /** The mean pause in ms after a call was refused this often. It doubles, so that retries add little to the load of a busy server. */

@@ -1,9 +1,9 @@
 import { isIdentityName, POLICY_TEMPLATES } from '@lictor/mesh/internal';
-import type { AclGrants } from '@lictor/protocol/internal';
+import { type AclGrants, rejected } from '@lictor/protocol/internal';
 import { aclPoliciesTable } from '../state/tables/acl.ts';
 import type { StateReader } from '../state/types.ts';
 import { normalizeLinks } from './links.ts';
-import { checkCount, checkDatacenters, rejected } from './rows.ts';
+import { checkCount, checkDatacenters } from './rows.ts';
 
 type Holder = 'token' | 'role';
 type ServiceIdentity = AclGrants['ServiceIdentities'][number];

@@ -1,17 +1,23 @@
-import { shareCalls } from '@lictor/base';
-import type { AclReplicationStatus, CallOptions, RpcRequest, RpcValue, WriteMethod, WriteReply } from '@lictor/protocol/internal';
-import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
+import { shareCalls, type Timer } from '@lictor/base';
+import type { AclReplicationStatus, AclToken, CallOptions, RpcRequest, RpcValue, WriteMethod, WriteReply } from '@lictor/protocol/internal';
+import { type LeaderTask, type LeaderTaskDeps, RetriedTask } from '../consensus/leader-task.ts';
+import { ACL_TOKEN_REAP, hasExpired } from '../fsm/commands/acl.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { NO_PROGRESS, ReplicationLoop, type ReplicatorDeps } from '../replication/loop.ts';
 import type { StateStore } from '../state/store.ts';
+import { aclTokensTable, minuteOf } from '../state/tables/acl.ts';
 import { writeBuiltIns } from './built-ins.ts';
 import type { ServerAclConfig } from './config.ts';
 import { aclReplicationStatus, AclReplicator } from './replication/replicator.ts';
-import { TokenReaper } from './token-reaper.ts';
 
 export interface AclLeaderDeps extends ReplicatorDeps {
   readonly store: StateStore;
 }
+
+const INTERVAL_MS = 1000;
+const BATCH_SIZE = 128;
+/** When the clock has jumped further than this, one scan of all tokens is cheaper than a lookup for each minute. */
+const MAX_MINUTES = 24 * 60;
 
 /**
  * The leader's part of the ACL system. It writes the built-in policies and tokens in the primary datacenter, replicates ACLs in a secondary
@@ -70,7 +76,7 @@ export class AclLeader implements LeaderTask {
    * the result here. The reply carries an index of this datacenter, because a local read that waited for the primary's index might never
    * return.
    */
-  async passOn<M extends WriteMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<WriteReply<RpcValue<M>>> {
+  async forwardToPrimary<M extends WriteMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<WriteReply<RpcValue<M>>> {
     const { server, store } = this.#deps;
     const reply = (await server.call(method, request, { ...options, datacenter: this.config.primaryDatacenter })) as WriteReply<
       RpcValue<M>
@@ -83,5 +89,56 @@ export class AclLeader implements LeaderTask {
     if (!this.#awaitsFeature || !hasFeature(this.#deps.store.plainReader(), 'acls')) return;
     this.#awaitsFeature = false;
     await Promise.all(this.#tasks.map(async (task) => task.start()));
+  }
+}
+
+/** Deletes expired tokens. A new leader scans all tokens once, and afterwards looks only at tokens that expire in the current minute. */
+class TokenReaper implements LeaderTask {
+  /** A secondary datacenter leaves global tokens to the primary, whose deletions it replicates. */
+  readonly #scope: 'all' | 'local';
+  readonly #deps: LeaderTaskDeps;
+  #timer: Timer | undefined;
+
+  constructor(scope: 'all' | 'local', deps: LeaderTaskDeps) {
+    this.#scope = scope;
+    this.#deps = deps;
+  }
+
+  start(): void {
+    if (this.#timer === undefined) this.#schedule(-Infinity);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** @param fromMinute the first minute to look at; tokens that expired earlier have been deleted */
+  #schedule(fromMinute: number): void {
+    this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => void this.#reap(fromMinute));
+  }
+
+  async #reap(fromMinute: number): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const timer = this.#timer;
+    const isCurrent = (): boolean => this.#timer === timer;
+    const nowMs = clock.now();
+    const ids = this.#candidates(fromMinute, minuteOf(nowMs))
+      .filter((token) => hasExpired(token, nowMs) && (token.Local || this.#scope === 'all'))
+      .map(({ AccessorID }) => AccessorID);
+    try {
+      while (ids.length > 0 && isCurrent()) await this.#deps.propose(ACL_TOKEN_REAP, { ids: ids.splice(-BATCH_SIZE) });
+      if (isCurrent()) this.#schedule(minuteOf(nowMs));
+    } catch (error) {
+      logger.warn('could not delete expired ACL tokens; retrying', { error });
+      if (isCurrent()) this.#schedule(fromMinute);
+    }
+  }
+
+  #candidates(fromMinute: number, toMinute: number): AclToken[] {
+    const reader = this.#deps.reader();
+    if (toMinute - fromMinute > MAX_MINUTES) return [...reader.scan(aclTokensTable)];
+    const minutes = Array.from({ length: toMinute - fromMinute + 1 }, (_, offset) => String(fromMinute + offset));
+    return minutes.flatMap((minute) => [...reader.find(aclTokensTable, 'expiry', minute)]);
   }
 }

@@ -1,8 +1,7 @@
-import type { AclLink, AclPolicy, AclRole, AclToken } from '@lictor/protocol/internal';
+import { type AclLink, type AclPolicy, type AclRole, type AclToken, rejected } from '@lictor/protocol/internal';
 import { aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
 import { rowKey } from '../state/tables/keys.ts';
 import type { StateReader, Table } from '../state/types.ts';
-import { rejected } from './rows.ts';
 
 type Linkable = AclPolicy | AclRole;
 

@@ -21,8 +21,7 @@ import {
 } from '@lictor/protocol/internal';
 import { bootstrapIndexOf } from '../fsm/commands/acl.ts';
 import type { StateStore } from '../state/store.ts';
-import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
-import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
+import { aclLearningModesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
 import type { StateReader, Table } from '../state/types.ts';
 import type { ServerAclConfig } from './config.ts';
 import { learningModeOf, resolveStoredToken, type RowReader } from './token-rules.ts';

@@ -17,10 +17,6 @@ const MAX_DATACENTERS = 256;
 /** Leaves room in a log entry, which has 2 MiB, for the other rows of a replicated batch. */
 const MAX_ROW_BYTES = 1024 * 1024;
 
-export function rejected(message: string): LictorError {
-  return new LictorError('rejected', message);
-}
-
 /** Turns the content of a token, policy or role into a row with its hash. @throws LictorError when the content is too large */
 export function toRow<Content extends { readonly Description: string }>(content: Content) {
   const json = JSON.stringify(content);

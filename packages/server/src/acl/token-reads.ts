@@ -1,14 +1,14 @@
-import { type CallOptions, LictorError, type RpcMethod, type RpcReply, type RpcRequest, type ServerRpc } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  type RpcMethod,
+  type RpcReply,
+  type RpcRequest,
+  type ServerRpc,
+  TokenMissingError,
+} from '@lictor/protocol/internal';
 import type { ServerAclConfig } from './config.ts';
 
 type Routes = { readonly [M in RpcMethod]?: (request: RpcRequest<M>, options: CallOptions) => Promise<RpcReply<M>> };
-
-const TOKEN_MISSING = 'token does not exist: ACL not found';
-
-/** Consul's error for a request about a token that does not exist. */
-export function tokenMissing(): LictorError {
-  return new LictorError('permission-denied', TOKEN_MISSING);
-}
 
 /**
  * Routes a secondary datacenter's reads of tokens to the primary: always without token replication, and otherwise for tokens that have not
@@ -40,7 +40,7 @@ function remoteReads(server: ServerRpc, { primaryDatacenter }: ServerAclConfig) 
     },
     'ACL.TokenSelf': async (request, options) => {
       const reply = await server.call('ACL.TokenSelf', request, there(options));
-      if (reply.value.Local) throw tokenMissing();
+      if (reply.value.Local) throw new TokenMissingError();
       return reply;
     },
     'ACL.TokenList': async (request, options) => {
@@ -65,7 +65,7 @@ function localReadsFirst(server: ServerRpc, remote: ReturnType<typeof remoteRead
     },
     'ACL.TokenSelf': (request, options) =>
       server.call('ACL.TokenSelf', request, options).catch(async (thrown: unknown) => {
-        if (LictorError.from(thrown).message !== TOKEN_MISSING) throw thrown;
+        if (!(thrown instanceof TokenMissingError)) throw thrown;
         const { meta, value } = await remote['ACL.TokenSelf'](request, { ...options, query: {} });
         return { meta: { ...meta, index: 1 }, value };
       }),

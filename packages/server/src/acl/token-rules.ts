@@ -1,7 +1,6 @@
 import { syntheticPolicies } from '@lictor/mesh/internal';
 import type { AclGrants, AclRuleSource, AclToken, ResolvedToken } from '@lictor/protocol/internal';
-import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
-import { aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
+import { aclLearningModesTable, aclPoliciesTable, aclRolesTable } from '../state/tables/acl.ts';
 import { rowKey } from '../state/tables/keys.ts';
 import type { StateReader } from '../state/types.ts';
 

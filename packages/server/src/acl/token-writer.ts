@@ -6,6 +6,7 @@ import {
   formatDuration,
   LictorError,
   MIN_TOKEN_TTL_MS,
+  rejected,
   type WriteReply,
 } from '@lictor/protocol/internal';
 import { ACL_TOKEN_DELETE, ACL_TOKEN_SET, type AclSetBody, hasExpired, hasUsableSecret } from '../fsm/commands/acl.ts';
@@ -15,7 +16,7 @@ import { rowKey } from '../state/tables/keys.ts';
 import type { StateReader } from '../state/types.ts';
 import { MAX_GRANTS, normalizeGrants } from './grants.ts';
 import { normalizeLinks, presentToken } from './links.ts';
-import { type AclWriterDeps, checkCount, rejected, toRow } from './rows.ts';
+import { type AclWriterDeps, checkCount, toRow } from './rows.ts';
 
 const RESERVED_ID_PREFIX = '00000000-0000-0000-0000-0000000000';
 /** The longest duration of Go, about 292 years. */

@@ -3,7 +3,7 @@ import { fields } from '@lictor/mesh/internal';
 import { schema } from '@lictor/protocol/internal';
 import { fetchJson } from './json.ts';
 import { jwtHeader } from './jwt/signature.ts';
-import { obeyRetryAfter } from './retry-after.ts';
+import { obeyRetryAfter } from './outbound.ts';
 import { decodeSettings, isCertificatePem, parseEndpoint, urlBelow } from './settings.ts';
 import { type MethodConfig, refuse, refuseWithin, type Verifier, type VerifierDeps } from './verifier.ts';
 
@@ -35,7 +35,7 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
   if (BoundAudiences.includes('')) refuse('Config.BoundAudiences must not have an empty audience');
   const api = parseEndpoint('Config.Host', Host.includes('://') ? Host : `https://${Host}`, outbound);
   const connection = { caPem: CACert, headers: { authorization: `Bearer ${reviewerToken}`, 'content-type': 'application/json' } };
-  const patient = obeyRetryAfter(outbound, clock);
+  const retrying = obeyRetryAfter(outbound, clock);
 
   return {
     selectors: fields({ serviceaccount: fields({ namespace: TEXT, name: TEXT, uid: TEXT }) }),
@@ -44,7 +44,7 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
       if (jwtHeader(token) === undefined) refuse('failed to parse and validate JWT: the bearer token is not a signed JWT');
       // When the review names no audiences, Kubernetes requires the audience of its own API server.
       const spec = { token, ...(BoundAudiences.length > 0 && { audiences: BoundAudiences }) };
-      const { status } = await fetchJson(patient, tokenReview, {
+      const { status } = await fetchJson(retrying, tokenReview, {
         ...connection,
         signal,
         url: urlBelow(api, '/apis/authentication.k8s.io/v1/tokenreviews'),
@@ -60,7 +60,7 @@ export function createKubernetesVerifier(config: MethodConfig, { outbound, clock
       const [, namespace = '', name = ''] =
         ACCOUNT_USER.exec(status.user.username) ?? refuse('lookup failed: username returned is not a service account');
 
-      const { metadata } = await fetchJson(patient, serviceAccount, {
+      const { metadata } = await fetchJson(retrying, serviceAccount, {
         ...connection,
         signal,
         url: urlBelow(api, `/api/v1/namespaces/${namespace}/serviceaccounts/${name}`),

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { type Clock, doneWithin } from '@lictor/base';
+import { type Clock, doneWithin, retryAfterMs, sleep } from '@lictor/base';
 import { formatDuration, LictorError } from '@lictor/protocol/internal';
 import { type Outbound, type OutboundRequest, type OutboundResponse, refuse, refuseWithin } from './verifier.ts';
 
@@ -19,6 +19,11 @@ export interface OutboundNetwork {
   /** Connects to one of `addresses`, so that a second DNS answer cannot lead elsewhere. */
   exchange(request: OutboundRequest, addresses: readonly string[], signal: AbortSignal): Promise<OutboundResponse>;
 }
+
+/** The number of retries that Kubernetes' own client, client-go, makes. */
+export const MAX_RETRIES = 10;
+/** No retry begins later than this after the first attempt. */
+export const RETRY_PERIOD_MS = 30_000;
 
 /**
  * Creates the HTTP client of one auth method, with its limits of hosts, time and concurrent requests.
@@ -74,4 +79,29 @@ function isLinkLocal(host: string): boolean {
 
 function matchesHost(pattern: string, host: string): boolean {
   return pattern.startsWith('*.') ? isIP(host) === 0 && host.endsWith(pattern.slice(1)) : host === pattern;
+}
+
+/**
+ * Repeats a request for as long as the answer has status 429 or 5xx and a `Retry-After` header. The last answer is returned at once when
+ * the pause that it asks for would exceed a limit. The signal of the request ends a pause.
+ */
+export function obeyRetryAfter(outbound: Pick<Outbound, 'send'>, clock: Clock): Pick<Outbound, 'send'> {
+  // Pauses have their own limit, because logins are unauthenticated and the limit of running requests does not count paused ones.
+  let pausing = 0;
+  const pause = async (delayMs: number, signal: AbortSignal | undefined): Promise<void> => {
+    if (pausing >= MAX_OUTBOUND_REQUESTS) throw new LictorError('rate-limited', 'too many logins are in progress; try again later');
+    pausing++;
+    await sleep(clock, delayMs, signal).finally(() => pausing--);
+  };
+  return {
+    send: async (request) => {
+      const endMs = clock.monotonic() + RETRY_PERIOD_MS;
+      for (let retries = 0; ; retries++) {
+        const response = await outbound.send(request);
+        const delayMs = retryAfterMs(response.status, response.headers['retry-after'], clock.now());
+        if (delayMs === undefined || retries >= MAX_RETRIES || clock.monotonic() + delayMs > endMs) return response;
+        await pause(delayMs, request.signal);
+      }
+    },
+  };
 }

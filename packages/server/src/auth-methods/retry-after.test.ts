@@ -1,7 +1,6 @@
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { MAX_OUTBOUND_REQUESTS } from './outbound.ts';
-import { MAX_RETRIES, obeyRetryAfter, RETRY_PERIOD_MS } from './retry-after.ts';
+import { MAX_OUTBOUND_REQUESTS, MAX_RETRIES, obeyRetryAfter, RETRY_PERIOD_MS } from './outbound.ts';
 
 const url = new URL('https://kubernetes.test');
 

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from '@lictor/base';
 import type { FilterType } from '@lictor/mesh/internal';
-import { type AclAuthMethod, LictorError, type OidcAuthUrlRequest, type OidcCallbackRequest } from '@lictor/protocol/internal';
+import { type AclAuthMethod, LictorError, type OidcAuthUrlRequest, type OidcCallbackRequest, rejected } from '@lictor/protocol/internal';
 
 /** The identity of a caller, as an identity provider has confirmed it. */
 export interface VerifiedIdentity {
@@ -67,7 +67,7 @@ export interface VerifierDeps {
 
 /** Fails a login or the validation of settings. Clients expect Consul's status 500 for both. */
 export function refuse(message: string): never {
-  throw new LictorError('rejected', message);
+  throw rejected(message);
 }
 
 /** Returns a `catch` handler that rethrows the error with `context` before its message. */

@@ -1,7 +1,7 @@
 import { DEFAULT_AUTOPILOT } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { AUTOPILOT_SET_CONFIG } from '../fsm/commands/autopilot.ts';
-import { AUTOPILOT_KEY, autopilotTable } from '../state/tables/autopilot.ts';
+import { AUTOPILOT_SET_CONFIG } from '../fsm/commands/system.ts';
+import { AUTOPILOT_KEY, autopilotTable } from '../state/tables/system.ts';
 import { createAutopilotHarness, type AutopilotHarness } from './testing/cluster.ts';
 import type { ServerScenario } from './testing/observation.ts';
 

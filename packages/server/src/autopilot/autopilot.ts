@@ -3,14 +3,13 @@ import type { AutopilotFields, AutopilotState, RaftStats } from '@lictor/protoco
 import type { ServerDirectory } from '../cluster/directory.ts';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
-import { AUTOPILOT_SET_CONFIG, type SetAutopilotBody } from '../fsm/commands/autopilot.ts';
-import { AUTOPILOT_KEY, autopilotTable } from '../state/tables/autopilot.ts';
-import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
+import { AUTOPILOT_SET_CONFIG, type SetAutopilotBody } from '../fsm/commands/system.ts';
+import { nodeKey, nodesTable } from '../state/tables/catalog.ts';
+import { AUTOPILOT_KEY, autopilotTable } from '../state/tables/system.ts';
 import type { StateReader } from '../state/types.ts';
 import { decideChanges, REMOVED_HOLD_MS } from './changes.ts';
 import { Probes, type ProbeTarget } from './probes.ts';
-import { toState } from './state.ts';
-import { trackServers } from './track.ts';
+import { toState, trackServers } from './track.ts';
 import type { Assessment, Change, LogEnd, Observation, TrackedServer } from './types.ts';
 
 /** The time between two checks of the membership, as in Consul. */
@@ -42,26 +41,7 @@ export interface AutopilotDeps {
  * Keeps Raft's membership healthy. Every server watches the health of the others; only the leader, between `start` and `stop`, also changes the
  * membership.
  */
-export interface Autopilot extends LeaderTask {
-  /** Starts to watch the other servers on a leader or follower, so that a new leader already knows their health. */
-  watch(): void;
-  /** Stops watching and leading. */
-  close(): void;
-  /** The current health of all servers. */
-  state(): AutopilotState;
-  /** All servers as of the last round of probes. */
-  servers(): readonly TrackedServer[];
-  /** Calls the listener when the log of a server has failed, or works again. Returns a function that unsubscribes. */
-  onLogFault(listener: () => void): () => void;
-  /** Records that an operator has removed a server, so that it is not added again at once. */
-  noteRemoved(id: string): void;
-}
-
-export function createAutopilot(config: AutopilotConfig, deps: AutopilotDeps): Autopilot {
-  return new RaftAutopilot(config, deps);
-}
-
-class RaftAutopilot implements Autopilot {
+export class Autopilot implements LeaderTask {
   readonly #config: AutopilotConfig;
   readonly #deps: AutopilotDeps;
   readonly #probes: Probes;
@@ -91,6 +71,7 @@ class RaftAutopilot implements Autopilot {
     this.#firstConfig = new RetriedTask('writing the first autopilot configuration', () => this.#writeFirstConfig(), deps);
   }
 
+  /** Starts to watch the other servers on a leader or follower, so that a new leader already knows their health. */
   watch(): void {
     this.#isWatching = true;
     this.#startProbes();
@@ -120,24 +101,29 @@ class RaftAutopilot implements Autopilot {
     if (!this.#isWatching) this.#probes.stop();
   }
 
+  /** Stops watching and leading. */
   close(): void {
     this.#isWatching = false;
     this.stop();
   }
 
+  /** The current health of all servers. */
   state(): AutopilotState {
     return toState(this.#assess().tracked);
   }
 
+  /** All servers as of the last round of probes. */
   servers(): readonly TrackedServer[] {
     return this.#tracked;
   }
 
+  /** Calls the listener when the log of a server has failed, or works again. Returns a function that unsubscribes. */
   onLogFault(listener: () => void): () => void {
     this.#faultListeners.add(listener);
     return () => void this.#faultListeners.delete(listener);
   }
 
+  /** Records that an operator has removed a server, so that it is not added again at once. */
   noteRemoved(id: string): void {
     this.#removedAtMs.set(id, this.#deps.clock.monotonic());
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decideRemovals, UNKNOWN_GRACE_MS } from './removals.ts';
+import { decideRemovals, UNKNOWN_GRACE_MS } from './changes.ts';
 import { assessmentAfter, observe, type ServerScenario } from './testing/observation.ts';
 
 const LEADER: ServerScenario = { role: 'leader' };

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { toState } from './state.ts';
 import { END, observe, type ServerScenario } from './testing/observation.ts';
-import { SAMPLE_MAX_AGE_MS, trackServers } from './track.ts';
+import { SAMPLE_MAX_AGE_MS, toState, trackServers } from './track.ts';
 
 const LEADER: ServerScenario = { role: 'leader' };
 const healthOf = (server: ServerScenario, nowMs = 0): boolean | undefined =>

@@ -1,6 +1,6 @@
 import { type Clock, isObject, type Logger, type Metrics } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { type CallOptions, LictorError, METHODS, type RpcRequest, type ServerRpc } from '@lictor/protocol/internal';
+import { type CallOptions, LictorError, METHODS, rejected, type RpcRequest, type ServerRpc } from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { SigningLimiter } from '../connect-ca/signing-limiter.ts';
 import { requireAutoConfig } from '../rpc/endpoints/auto-config/index.ts';
@@ -53,7 +53,7 @@ export function createEnrollment(options: EnrollmentOptions, { clock, metrics, s
       if (!METHODS[method].isRequest(request)) throw new LictorError('invalid-argument', `malformed request: ${method}`);
       return (given) => server.call(method, request, given);
     }
-    throw new LictorError('rejected', `rpc: can't find method ${JSON.stringify(method.slice(0, 80))}`);
+    throw rejected(`rpc: can't find method ${JSON.stringify(method.slice(0, 80))}`);
   };
   return async ({ method, request, options: { token, signal } }) => {
     const call = admit(method, request);

@@ -1,10 +1,9 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { Random } from '@lictor/base';
 import type { CallOptions, ServerRpc } from '@lictor/protocol/internal';
 import type { Transport } from '@lictor/raft/internal';
 import { noLeader } from '../consensus/errors.ts';
 import type { RaftConsensus } from '../consensus/index.ts';
 import { announceLocalGateways } from '../federation/local-gateways.ts';
-import type { GatewayFederation } from '../federation/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { StateStore } from '../state/store.ts';
 import type { RpcTlsMaterial } from '../tls/index.ts';
@@ -13,10 +12,10 @@ import type { ClusterConfig } from './config.ts';
 import type { ServerDirectory } from './directory.ts';
 import type { ServerCandidates } from './discovery.ts';
 import { ClusterFormation } from './formation.ts';
-import { GrpcNetwork } from './grpc-network.ts';
+import { GrpcNetwork, type NetworkDeps } from './grpc-network.ts';
 import { leaveCluster, transferLeadershipBeforeStop } from './leave.ts';
 import type { ClusterLog } from './member-table.ts';
-import type { AgentAdmission, ClusterNetwork, RouteTo, ServedCall } from './network.ts';
+import type { AgentAdmission, ClusterNetwork, ServedCall } from './network.ts';
 import { selfRecord, singleServerDirectory } from './self.ts';
 import { noTransport } from './transport.ts';
 
@@ -27,18 +26,11 @@ interface ClusterHandlers {
   readonly serversOnly: (method: string, request: unknown) => Promise<unknown> | undefined;
 }
 
-export interface ClusterDeps {
-  readonly clock: Clock;
+export interface ClusterDeps extends Omit<NetworkDeps, 'candidates'> {
   readonly random: Random;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
   readonly store: StateStore;
   /** The connections to the other servers. Default: gRPC on the configured port, or no network when no port is configured. */
   readonly network?: ClusterNetwork | undefined;
-  /** Maps the address of another server to the one to connect to. Default: the address itself. */
-  readonly routeTo?: RouteTo | undefined;
-  /** Present when other datacenters are reached through their mesh gateways. */
-  readonly federation?: GatewayFederation | undefined;
   /** Addresses where other servers may be. */
   readonly candidates?: ServerCandidates | undefined;
 }

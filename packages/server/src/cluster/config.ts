@@ -1,45 +1,45 @@
-import type { AutoConfigAuthorization } from '../rpc/endpoints/auto-config/authorizer.ts';
+import { API_VERSION } from '@lictor/protocol/internal';
+import { FEATURE_LEVEL } from '../fsm/features.ts';
+import { type CallsConfig, DEFAULT_CALLS_CONFIG } from '../rpc/calls.ts';
 import type { RpcTlsConfig } from '../tls/index.ts';
 
 /** How a server describes itself to the others, and how it reaches them. Durations are in ms. */
-export interface ClusterConfig {
-  /** The name of this server's datacenter. Default: `dc1`. */
-  readonly datacenter: string;
+export interface ClusterConfig extends CallsConfig {
   /** The name of this server's node, unique in its datacenter. Default: `server`. */
   readonly nodeName: string;
-  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
-  readonly nodeId: string;
-  /** The `ip:port` at which others reach this server's RPC port, as `/v1/status/leader` shows it. Default: `127.0.0.1:8300`. */
-  readonly rpcAddress: string;
   /** The version of Consul's API that this server reports. Default: `API_VERSION` of `@lictor/protocol`. */
   readonly version: string;
   /**
    * The highest feature level that this server announces. Default: the highest that this version supports. Tests lower it to act as an
    * earlier version.
    */
-  readonly featureLevel?: number;
+  readonly featureLevel: number;
   /** The plain gRPC port of the agent, which the catalog's `consul` service shows. Default: 0, for none. */
   readonly grpcPort: number;
   /** The agent's gRPC port with TLS, which the catalog shows and peers dial. Default: 0, for none. */
   readonly grpcTlsPort: number;
   /** The RPC port and the settings for finding a cluster. Default: null, a single server that no other can join. */
   readonly network: NetworkConfig | null;
-  /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter (`-bootstrap`). Default: true. */
-  readonly isBootstrap: boolean;
   /**
    * The time in ms between two heartbeats, by which servers learn the members of the cluster and whether they are alive. Raft has separate
    * heartbeats. Default: 1,000.
    */
   readonly serverHeartbeatIntervalMs: number;
-  /**
-   * Whether client agents can request certificates of the mesh's CA and call servers with them (`auto_encrypt.allow_tls`). Default: false.
-   */
-  readonly autoEncryptAllowTls: boolean;
-  /** How the intro tokens of client agents are checked (`auto_config.authorization`). Default: null, which refuses them all. */
-  readonly autoConfigAuthorization?: AutoConfigAuthorization | null;
   /** The time in ms for which a leaving server still answers calls, so that clients can move to another one. Default: 5,000. */
   readonly leaveDrainMs: number;
 }
+
+export const DEFAULT_CLUSTER_CONFIG: ClusterConfig = {
+  ...DEFAULT_CALLS_CONFIG,
+  nodeName: 'server',
+  version: API_VERSION,
+  featureLevel: FEATURE_LEVEL,
+  grpcPort: 0,
+  grpcTlsPort: 0,
+  network: null,
+  serverHeartbeatIntervalMs: 1000,
+  leaveDrainMs: 5000,
+};
 
 /** The network of a server: its RPC port, and how it finds its cluster. */
 export interface NetworkConfig {

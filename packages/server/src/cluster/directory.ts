@@ -58,7 +58,7 @@ function toMember({ id, name, datacenter, rpcAddress, version, status, grpcPort,
   return createMember({ id, name, datacenter, address: host, version, status, server: { rpcPort: port, grpcPort, grpcTlsPort } });
 }
 
-/** @deprecated Use `Member` of `@lictor/protocol`. */
+/** What is known of a member that does not gossip. */
 export interface NodeMember {
   readonly id: string;
   readonly name: string;
@@ -71,18 +71,7 @@ export interface NodeMember {
   readonly server: { readonly rpcPort: number; readonly grpcPort: number; readonly grpcTlsPort: number } | null;
 }
 
-/** @deprecated Use `MemberPool`. */
-export interface NodeDirectory {
-  members(): readonly NodeMember[];
-  onChange(listener: (removed?: string) => void): () => void;
-}
-
-/** Turns a deprecated directory into a pool. */
-export function poolOfNodes(nodes: NodeDirectory): MemberPool {
-  return { members: () => nodes.members().map(createMember), onChange: (listener) => nodes.onChange(listener) };
-}
-
-function createMember({ id, name, datacenter, address, version, status, server }: NodeMember): Member {
+export function createMember({ id, name, datacenter, address, version, status, server }: NodeMember): Member {
   const ports = server && { port: `${server.rpcPort}`, grpc_port: `${server.grpcPort}`, grpc_tls_port: `${server.grpcTlsPort}` };
   const tags = { role: server === null ? 'node' : 'consul', dc: datacenter, build: `${version}:`, ...ports };
   // A member that does not gossip has no gossip port and no gossip protocol version, so both are 0.

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { LictorError, rejected } from '@lictor/protocol/internal';
 import type { ServerDirectory, ServerMember } from './directory.ts';
 import { type ClusterLog, type MemberRecord, MemberTable, type ServerHeartbeat } from './member-table.ts';
 
@@ -87,7 +87,7 @@ export class ServerDiscovery implements ServerDirectory {
 
   /** Takes another server's heartbeat and answers with this one's. @throws LictorError `rejected` */
   answer(heartbeat: ServerHeartbeat): ServerHeartbeat {
-    if (this.#stopReason !== undefined) throw new LictorError('rejected', this.#stopReason);
+    if (this.#stopReason !== undefined) throw rejected(this.#stopReason);
     if (!this.#isSelf(heartbeat)) this.#receive(heartbeat);
     return this.#table.heartbeat();
   }
@@ -184,7 +184,7 @@ export class ServerDiscovery implements ServerDirectory {
     if (refusal !== undefined) {
       if (this.#refusals.get(id) !== refusal) this.#deps.logger.error('refused the heartbeat of a server', { reason: refusal });
       this.#refusals.set(id, refusal);
-      throw new LictorError('rejected', refusal);
+      throw rejected(refusal);
     }
     this.#refusals.delete(id);
     this.#update();

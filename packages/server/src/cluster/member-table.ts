@@ -1,4 +1,5 @@
-import type { ServerStatus, ServerMember } from './directory.ts';
+import { sameValue } from '@lictor/base';
+import type { ServerMember, ServerStatus } from './directory.ts';
 
 /** One server as heartbeats describe it. */
 export interface MemberRecord extends Omit<ServerMember, 'status'> {
@@ -125,7 +126,7 @@ export class MemberTable {
   /** Whether all live servers report exactly the same set of live servers. */
   agreesOnAlive(): boolean {
     const alive = this.aliveIds();
-    return [...this.#rows.values()].every((row) => row.status !== 'alive' || sameIds(row.alive, alive));
+    return [...this.#rows.values()].every((row) => row.status !== 'alive' || sameValue(row.alive, alive));
   }
 
   /**
@@ -210,8 +211,4 @@ export class MemberTable {
 
 export function memberOf({ incarnation: _incarnation, hasLeft: _hasLeft, ...member }: MemberRecord, status: ServerStatus): ServerMember {
   return { ...member, status };
-}
-
-function sameIds(left: readonly string[], right: readonly string[]): boolean {
-  return left.length === right.length && left.every((id, position) => id === right[position]);
 }

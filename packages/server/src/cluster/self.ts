@@ -3,8 +3,10 @@ import type { ClusterConfig } from './config.ts';
 import type { ServerDirectory } from './directory.ts';
 import { memberOf, type MemberRecord } from './member-table.ts';
 
+type Announced = 'nodeId' | 'nodeName' | 'datacenter' | 'rpcAddress' | 'network' | 'isBootstrap' | 'version' | 'grpcPort' | 'grpcTlsPort';
+
 /** How this server describes itself in its heartbeats. */
-export function selfRecord(config: ClusterConfig, clock: Clock): MemberRecord {
+export function selfRecord(config: Pick<ClusterConfig, Announced> & { readonly featureLevel?: number }, clock: Clock): MemberRecord {
   return {
     id: config.nodeId,
     name: config.nodeName,

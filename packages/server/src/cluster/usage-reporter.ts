@@ -3,12 +3,10 @@ import { CONFIG_ENTRY_KINDS, isServerMember } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { countUsage } from '../queries/usage.ts';
 import type { StateStore } from '../state/store.ts';
+import { nodesTable, servicesTable } from '../state/tables/catalog.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
-import { kvTable } from '../state/tables/kv.ts';
-import { nodesTable } from '../state/tables/nodes.ts';
+import { kvTable, sessionsTable } from '../state/tables/kv.ts';
 import { peeringsTable } from '../state/tables/peerings.ts';
-import { servicesTable } from '../state/tables/services.ts';
-import { sessionsTable } from '../state/tables/sessions.ts';
 import type { MemberPool } from './directory.ts';
 
 export interface UsageDeps {

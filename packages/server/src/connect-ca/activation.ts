@@ -1,5 +1,5 @@
 import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
-import { type CaRoot, LictorError } from '@lictor/protocol/internal';
+import { type CaRoot, LictorError, rejected } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import {
   CA_SET_CONFIG,
@@ -10,11 +10,12 @@ import {
   type SetConfigBody,
   type SetRootsAndConfigBody,
 } from '../fsm/commands/connect-ca.ts';
-import { withCrossSigned, withSigningCert } from './chain.ts';
+import { signingIntermediateOf, withCrossSigned, withSigningCert } from './chain.ts';
 import { fromPkiError } from './errors.ts';
+import { intermediateRenewalAtMs, isFromFuture, type RenewalOptions, signingLifeOf } from './expiry.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
 import type { CaProviders } from './providers.ts';
-import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rotateRoots, withNewline } from './roots.ts';
+import { createCaRoot, readActiveRoot, readCaConfig, readCaRoots, rfc3339, rotateRoots, storeRoots, withNewline } from './roots.ts';
 import { checkSettingsApply } from './unused-settings.ts';
 
 /** The CA that signs leaves. It is replaced as a whole, so that a leaf never gets the chain of another root. */
@@ -91,8 +92,7 @@ async function crossSign(
   }
   if (old === undefined) throw new LictorError('unavailable', 'CA is uninitialized and unable to cross-sign a new root: provider is nil');
   if (!old.supportsCrossSigning()) {
-    throw new LictorError(
-      'rejected',
+    throw rejected(
       'The current CA Provider does not support cross-signing. You can try again with ForceWithoutCrossSigningSet ' +
         'but this may cause disruption - see documentation for more.',
     );
@@ -130,4 +130,26 @@ export async function createCandidate(
     provider.stop();
     throw fromPkiError(thrown, 'error configuring provider: ');
   }
+}
+
+/** Puts a signing certificate into the chain of the active root, unless it is there already. @returns The CA with that root. */
+export async function storeSigningCert(ca: ActiveCa, signingPem: string, deps: LeaderTaskDeps): Promise<ActiveCa> {
+  const root = withSigningCert(ca.root, signingPem);
+  if (root !== ca.root) await storeRoots(rotateRoots(readCaRoots(deps.reader()), root, deps.clock.now()), deps);
+  return { ...ca, root };
+}
+
+/** Has the provider replace an intermediate that is due, or not valid yet. @returns The CA with the intermediate that signs afterwards. */
+export async function renewIntermediateIfDue(before: ActiveCa, options: RenewalOptions, deps: LeaderTaskDeps): Promise<ActiveCa> {
+  if (signingIntermediateOf(before.root) === undefined) return before;
+  // The provider may have another intermediate already: from a renewal that could not be stored, or from its operator.
+  const ca = await storeSigningCert(before, await before.provider.activeLeafSigningCert(), deps);
+  const nowMs = deps.clock.now();
+  const isDue = nowMs >= intermediateRenewalAtMs(ca.root, ca.common.leafCertTtlMs, options);
+  if (!isDue && !isFromFuture(signingLifeOf(ca.root), nowMs)) return ca;
+  const renewedPem = await ca.provider.renewIntermediate();
+  if (renewedPem === null) return ca;
+  const renewed = await storeSigningCert(ca, renewedPem, deps);
+  deps.logger.info('generated new intermediate certificate', { expiration: rfc3339(parseCertificate(renewedPem).notAfterMs) });
+  return renewed;
 }

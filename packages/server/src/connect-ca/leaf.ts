@@ -10,7 +10,7 @@ import {
   type SpiffeId,
   verifyCsr,
 } from '@lictor/pki/internal';
-import { type IssuedCert, LictorError } from '@lictor/protocol/internal';
+import { type IssuedCert, LictorError, rejected } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_LEAF_ISSUED } from '../fsm/commands/connect-ca.ts';
 import type { ActiveCa } from './activation.ts';
@@ -42,7 +42,7 @@ export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: Spiff
   const uri = formatSpiffeId(id);
   // An external CA may copy the URI of the request, or issue by a template of its own. The caller was authorised only for `id`.
   if (leaf.isCa || leaf.uris.length !== 1 || leaf.uris[0] !== uri) {
-    throw new LictorError('rejected', `the CA provider returned a certificate that is not a leaf for ${uri}`);
+    throw rejected(`the CA provider returned a certificate that is not a leaf for ${uri}`);
   }
   const chain = [leafPem, ...(await intermediatesOf(leaf, ca))].map(withNewline).join('');
   await keepRootUntil(ca.root.ID, leaf.notAfterMs, deps);
@@ -79,7 +79,7 @@ function ownerFields(id: SpiffeId, uri: string): Partial<IssuedCert> {
 
 function checkNotExpired(what: string, notAfter: string, deps: LeaderTaskDeps): void {
   if (Date.parse(notAfter) >= deps.clock.now()) return;
-  throw new LictorError('rejected', `${what} expired: certificate expired, expiration date: ${notAfter}`);
+  throw rejected(`${what} expired: certificate expired, expiration date: ${notAfter}`);
 }
 
 /**

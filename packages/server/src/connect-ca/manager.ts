@@ -2,13 +2,21 @@ import { type Backoff, backoffMs, doneWithin, oneAtATime, sameValue, type Steps,
 import { SliceQueue } from '@lictor/base/system';
 import type { Authorizer, IngressPlace } from '@lictor/mesh/internal';
 import { BUILTIN_PROVIDER, type LeafSigningRequest, parseCsr, type RawCaConfig, trustDomainOf } from '@lictor/pki/internal';
-import { type CaConfiguration, type CaConfigurationRequest, LictorError } from '@lictor/protocol/internal';
+import { type CaConfiguration, type CaConfigurationRequest, LictorError, rejected } from '@lictor/protocol/internal';
 import { noLeader } from '../consensus/errors.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
-import { sameContent } from '../fsm/catalog/same-content.ts';
+import { sameContent } from '../fsm/catalog/rows.ts';
 import { CA_SET_CONFIG, type CaConfigFields, type SetConfigBody } from '../fsm/commands/connect-ca.ts';
 import { dnsNamesOf } from '../queries/edge-gateways.ts';
-import { activateCa, type Activation, type ActiveCa, type CandidateCa, createCandidate } from './activation.ts';
+import {
+  activateCa,
+  type Activation,
+  type ActiveCa,
+  type CandidateCa,
+  createCandidate,
+  renewIntermediateIfDue,
+  storeSigningCert,
+} from './activation.ts';
 import { bootstrapCaConfig } from './config.ts';
 import { fromPkiError } from './errors.ts';
 import {
@@ -23,7 +31,6 @@ import {
   setExpiryGauges,
 } from './expiry.ts';
 import type { GuardedProvider } from './guarded-provider.ts';
-import { renewIntermediateIfDue, storeSigningCert } from './intermediate.ts';
 import { authorizeIdentity, type IssuedLeaf, issueLeaf } from './leaf.ts';
 import { CaProviders, type CaProvidersDeps } from './providers.ts';
 import { keepRootUntil, pruneCaRoots } from './pruning.ts';
@@ -32,7 +39,7 @@ import { hideCaSecrets, restoreCaSecrets } from './secrets.ts';
 import { SigningLimiter } from './signing-limiter.ts';
 
 /** What has started a run of the maintenance. */
-type Occasion = 'new-leader' | 'new-config' | 'timer' | 'future-certificate';
+type RenewalTrigger = 'new-leader' | 'new-config' | 'timer' | 'future-certificate';
 
 export interface ConnectCaConfig extends IngressPlace {
   readonly datacenter: string;
@@ -191,7 +198,7 @@ export class ConnectCa implements LeaderTask {
     }
     const rootPem = await candidate.provider.generateRoot();
     if (!isSameCertificate(rootPem, root.RootCert)) {
-      throw new LictorError('rejected', `stored CA root ${JSON.stringify(root.ID)} is not the root of its provider`);
+      throw rejected(`stored CA root ${JSON.stringify(root.ID)} is not the root of its provider`);
     }
     if (!sameValue(candidate.config.State, stored.State)) await this.#storeConfig(candidate.config);
     const { provider, common } = candidate;
@@ -210,7 +217,7 @@ export class ConnectCa implements LeaderTask {
     const stored: CaConfigFields = found ?? bootstrapCaConfig(this.#config.caConfig, this.#deps.random);
     const isSameProvider = request.Provider === stored.Provider;
     if (Object.keys(request.State).length > 0 && !sameContent(request.State, stored.State ?? {})) {
-      throw new LictorError('rejected', 'CA Provider State is read-only');
+      throw rejected('CA Provider State is read-only');
     }
     const config: CaConfigFields = {
       Provider: request.Provider,
@@ -285,15 +292,15 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** Runs once an hour, and sooner when a renewal is due or has failed. `failures` counts the runs in a row that have failed. */
-  async #runMaintenance(leadership: AbortSignal, failures: number, occasion: Occasion): Promise<void> {
+  async #runMaintenance(leadership: AbortSignal, failures: number, trigger: RenewalTrigger): Promise<void> {
     try {
-      await this.#exclusive(leadership, () => this.#maintain(leadership, occasion));
+      await this.#exclusive(leadership, () => this.#maintain(leadership, trigger));
       this.#scheduleMaintenance(leadership);
     } catch (error) {
       if (leadership.aborted) return;
       this.#deps.logger.error('failed to renew or prune the certificates of the CA', { error: fromPkiError(error) });
       const pauseMs = backoffMs(MAINTENANCE_BACKOFF, failures + 1, this.#deps.random);
-      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1, occasion));
+      this.#schedule(leadership, pauseMs, () => this.#runMaintenance(leadership, failures + 1, trigger));
     }
     if (!leadership.aborted) reportExpiry(this.#deps);
   }
@@ -313,16 +320,16 @@ export class ConnectCa implements LeaderTask {
   }
 
   /** The intermediate comes first: it expires sooner, and so must not wait for a root whose renewal fails. */
-  async #maintain(leadership: AbortSignal, occasion: Occasion): Promise<void> {
+  async #maintain(leadership: AbortSignal, trigger: RenewalTrigger): Promise<void> {
     const before = this.#requireActive();
     const { leafCertTtlMs } = before.common;
-    const root = occasion === 'new-leader' ? undefined : await pruneCaRoots(leafCertTtlMs, this.#deps);
+    const root = trigger === 'new-leader' ? undefined : await pruneCaRoots(leafCertTtlMs, this.#deps);
     const pruned = { ...before, root: root ?? before.root };
     this.#adopt(leadership, pruned);
-    const ca = await renewIntermediateIfDue(pruned, { hasNewConfig: occasion === 'new-config' }, this.#deps);
+    const ca = await renewIntermediateIfDue(pruned, { hasNewConfig: trigger === 'new-config' }, this.#deps);
     this.#adopt(leadership, ca);
     const [life, nowMs] = [rootLifeOf(ca.root), this.#deps.clock.now()];
-    const isTooNew = occasion === 'future-certificate' && replacesFutureRoot(life, nowMs);
+    const isTooNew = trigger === 'future-certificate' && replacesFutureRoot(life, nowMs);
     if (isTooNew || nowMs >= rootRenewalAtMs(life, leafCertTtlMs)) await this.#renewRoot(ca, leadership);
   }
 

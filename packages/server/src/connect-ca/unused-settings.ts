@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import { COMMON_CA_CONFIG_KEYS, keyInfo, parseCertificate, parseCommonCaConfig, type RawCaConfig } from '@lictor/pki/internal';
-import { foldKey, LictorError } from '@lictor/protocol/internal';
+import { foldKey, rejected } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import type { CaConfigFields } from '../fsm/commands/connect-ca.ts';
 import { isSameCertificate, readActiveRoot, readCaConfig } from './roots.ts';
@@ -42,11 +42,7 @@ export function checkSettingsApply({ config, configKeys, rootPem, signingPem }: 
     const { type, bits } = keyOf(rootPem);
     const reason = `the root keeps its ${type} key of ${bits} bits`;
     if (before === undefined || before[wanted] === common[wanted]) warn(setting, reason);
-    else
-      throw new LictorError(
-        'rejected',
-        `cannot change ${setting}: ${reason}; ${REMEDIES.get(config.Provider) ?? 'the provider must make another root'}`,
-      );
+    else throw rejected(`cannot change ${setting}: ${reason}; ${REMEDIES.get(config.Provider) ?? 'the provider must make another root'}`);
   }
   if (keepsRoot && has(config.Config, 'RootCertTTL') && before?.rootCertTtlMs !== common.rootCertTtlMs) {
     warn('RootCertTTL', 'it applies only to the next root that the provider creates');

@@ -1,11 +1,10 @@
 import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { createMeta, packArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
+import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
 import { BUFFERED_STATE_BYTES } from '../fsm/snapshot/format.ts';
-import { encodeSnapshot } from '../fsm/snapshot/index.ts';
 import type { StateSnapshot, StateStore } from '../state/store.ts';
-import { restoreChunksTable } from '../state/tables/restore-chunks.ts';
-import { systemMetadataTable } from '../state/tables/system.ts';
+import { restoreChunksTable, systemMetadataTable } from '../state/tables/system.ts';
 import type { Consensus } from './types.ts';
 
 export interface Backup {

@@ -5,7 +5,7 @@ import { RaftError } from '@lictor/raft/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { advanceUntil, createFaultyStorage, noSpace, type StorageFaults } from '../testing/faulty-storage.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
-import { diskFaultOf } from './disk-fault.ts';
+import { diskFaultOf } from './errors.ts';
 
 const STALE = { query: { consistency: 'stale' } } as const;
 
@@ -59,7 +59,7 @@ describe('the only server, when its log fails,', () => {
     async (isWritten) => {
       await fail(noSpace(), isWritten);
       await expect(server.port.call('Status.Leader', {})).rejects.toThrow('cannot write its Raft log: its disk is full (ENOSPC)');
-      expect(server.vitals?.().logFault).toBe('ENOSPC');
+      expect(server.vitals().logFault).toBe('ENOSPC');
       expect(await keys()).toEqual(['before']);
       const indexes = [server.store.appliedIndex];
       server.store.onCommit(() => indexes.push(server.store.appliedIndex));

@@ -1,7 +1,7 @@
 import { type Backoff, type Clock, type Logger, longestBackoffMs, type Metrics, sleep, toError } from '@lictor/base';
 import { describeDiskFault, formatDuration, LictorError } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
-import { diskFaultOf, isLackOfRoom } from './disk-fault.ts';
+import { diskFaultOf, isLackOfRoom } from './errors.ts';
 
 export interface LogRecoveryDeps {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type Metrics, type Parts, type Random, randomUuid, sleep } from '@lictor/base';
-import { LictorError, type RaftConfiguration, type RaftStats, type RaftTiming } from '@lictor/protocol/internal';
+import { LictorError, type RaftConfiguration, type RaftStats, rejected } from '@lictor/protocol/internal';
 import {
   DEFAULT_LIMITS,
   DEFAULT_NODE_LIMITS,
@@ -14,10 +14,10 @@ import {
 import { encodeCommand } from '../fsm/codec.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { Fsm } from '../fsm/fsm.ts';
-import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
-import type { Command } from '../fsm/types.ts';
-import { diskFaultOf } from './disk-fault.ts';
-import { fromRaft, noLeader, translateErrors } from './errors.ts';
+import type { DecodedSnapshot } from '../fsm/snapshot/decode.ts';
+import type { Command } from '../fsm/command.ts';
+import type { RaftConsensusConfig, SnapshotLimits } from './config.ts';
+import { diskFaultOf, fromRaft, noLeader, translateErrors } from './errors.ts';
 import { KnownLogHolders } from './known-log-holders.ts';
 import { Leadership } from './leadership.ts';
 import { FATAL, LogRecovery } from './log-recovery.ts';
@@ -31,37 +31,6 @@ import { StorageWatch } from './storage-watch.ts';
 import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
 import type { Applied, Consensus, ResourceGuard } from './types.ts';
 
-/** The settings that decide when a snapshot is taken and how much of the log is kept. */
-export interface SnapshotLimits {
-  /** The number of applied entries after which the next snapshot is taken (`raft_snapshot_threshold`). Default: 16,384. */
-  readonly snapshotThreshold: number;
-  /** The minimum time in ms between two snapshots (`raft_snapshot_interval`). Default: 30,000. */
-  readonly snapshotIntervalMs: number;
-  /**
-   * The number of entries before a snapshot that stay in the log, for followers that are slightly behind (`raft_trailing_logs`). Default:
-   * 10,240.
-   */
-  readonly trailingLogs: number;
-}
-
-export interface RaftConsensusConfig extends SnapshotLimits {
-  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
-  readonly nodeId: string;
-  /** The `ip:port` at which other servers reach this one. Default: `127.0.0.1:8300`. */
-  readonly rpcAddress: string;
-  /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter. Default: true. */
-  readonly isBootstrap: boolean;
-  /** Whether this server asks the leader not to give it a vote (`read_replica`). Default: false. */
-  readonly isReadReplica?: boolean;
-  /**
-   * Raft's heartbeat interval, election timeout and lease, in ms. Default: `raftTiming(5)` of `@lictor/protocol`, for Consul's
-   * `raft_multiplier`.
-   */
-  readonly raftTiming: RaftTiming;
-  /** The longest downtime in ms after which a server still starts (`server_rejoin_age_max`). Default: 7 days. */
-  readonly rejoinAgeMaxMs: number;
-}
-
 export interface RaftConsensusDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -72,8 +41,8 @@ export interface RaftConsensusDeps {
   readonly createTransport: (clusterId: string) => Transport;
   /** The node name of a server; its id when the name is not known. */
   readonly nameOf: (id: string) => string;
-  /** Limits the growth of the state, and reports what is left of disk and memory. Default: there is no limit. */
-  readonly resources?: ResourceGuard;
+  /** Limits the growth of the state, and reports what is left of disk and memory. */
+  readonly resources: ResourceGuard;
 }
 
 export interface Voter {
@@ -249,7 +218,7 @@ export class RaftConsensus implements Consensus {
   }
 
   async propose<Result>(command: Command): Promise<Applied<Result>> {
-    this.#deps.resources?.admit(command);
+    this.#deps.resources.admit(command);
     const proposed = this.#running().propose(encodeCommand(command));
     let applied: AppliedCommand;
     try {
@@ -317,7 +286,7 @@ export class RaftConsensus implements Consensus {
     const stats = statsOf(this.#config.nodeId, this.#started?.status());
     return {
       ...stats,
-      ...this.#deps.resources?.stats(),
+      ...this.#deps.resources.stats(),
       ...(logFault !== undefined && { logFault }),
       ...(isReadReplica && { isReadReplica }),
     };
@@ -438,7 +407,7 @@ export class RaftConsensus implements Consensus {
   }
 
   #requireNoCluster(): void {
-    if (this.#clusterId !== '') throw new LictorError('rejected', `this server already belongs to cluster ${this.#clusterId}`);
+    if (this.#clusterId !== '') throw rejected(`this server already belongs to cluster ${this.#clusterId}`);
   }
 
   /** Resolves when a new leader has applied all entries that earlier leaders committed. */

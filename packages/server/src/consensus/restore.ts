@@ -1,6 +1,6 @@
 import { type Clock, type Parts, partsOf, type Random, randomUuid } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol/internal';
+import { rejected } from '@lictor/protocol/internal';
 import {
   checksumOfChunks,
   MAX_CHUNK_BYTES,
@@ -9,11 +9,11 @@ import {
   RESTORE_CHUNK,
   RESTORE_COMMIT,
 } from '../fsm/commands/restore.ts';
+import { type DecodedSnapshot, SnapshotDecoder } from '../fsm/snapshot/decode.ts';
 import { BUFFERED_STATE_BYTES } from '../fsm/snapshot/format.ts';
-import { type DecodedSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
-import type { Command } from '../fsm/types.ts';
+import type { Command } from '../fsm/command.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
-import { restoreChunksTable } from '../state/tables/restore-chunks.ts';
+import { restoreChunksTable } from '../state/tables/system.ts';
 import type { LeaderTaskDeps } from './leader-task.ts';
 import type { RaftStateMachine } from './state-machine.ts';
 import type { Applied } from './types.ts';
@@ -124,7 +124,7 @@ class ChunkProposer {
 
   async #send(type: string, body: unknown): Promise<Applied<unknown>> {
     const { clock, machine, propose } = this.#deps;
-    if (machine.latestRestoreId !== this.#id) throw new LictorError('rejected', 'another restore has begun');
+    if (machine.latestRestoreId !== this.#id) throw rejected('another restore has begun');
     return propose({ type, version: 1, timeMs: clock.now(), body });
   }
 }

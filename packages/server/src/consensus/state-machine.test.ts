@@ -1,21 +1,22 @@
+import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import { silentLogger, silentMetrics } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
 import type { Entry } from '@lictor/raft/internal';
 import { describe, expect, it } from 'vitest';
-import { encodeCommand } from '../fsm/codec.ts';
-import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';
+import { decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
 import { KV_APPLY } from '../fsm/commands/kv.ts';
 import { RESTORE_BEGIN, RESTORE_CHUNK, RESTORE_COMMIT } from '../fsm/commands/restore.ts';
+import { FEATURE_LEVEL_RAISE } from '../fsm/commands/system.ts';
 import { FEATURE_LEVEL, featureLevelOf, featureLevelRow } from '../fsm/features.ts';
 import { Fsm } from '../fsm/fsm.ts';
-import { encodeSnapshot } from '../fsm/snapshot/index.ts';
+import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
+import { MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
 import { StateStore } from '../state/store.ts';
 import { kvTable } from '../state/tables/kv.ts';
-import { restoreChunksTable } from '../state/tables/restore-chunks.ts';
-import { systemMetadataTable } from '../state/tables/system.ts';
-import { decodeSnapshotNow } from '../testing/store.ts';
+import { restoreChunksTable, systemMetadataTable } from '../state/tables/system.ts';
+import { createTestStore, decodeSnapshotNow } from '../testing/store.ts';
 import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
 
 class Server {
@@ -205,5 +206,16 @@ describe('a state that is restored through the log', () => {
     expect(outcomes[4]).toMatchObject({ index: 5, outcome: { ok: false } });
     expect(server.keys()).toEqual(['kept', 'later']);
     expect(server.store.appliedIndex).toBe(6);
+  });
+});
+
+describe('bytes of an impossible length', () => {
+  it('are no snapshot', async () => {
+    const machine = new RaftStateMachine(createTestStore().fsm, new FakeClock());
+    await expect(machine.restore(Readable.from([Buffer.alloc(7)]))).rejects.toThrow('the snapshot is too short');
+  });
+
+  it('are no command', () => {
+    expect(() => decodeCommand(Buffer.alloc(MAX_ENTRY_BYTES + 1))).toThrow('malformed log entry: too large');
   });
 });

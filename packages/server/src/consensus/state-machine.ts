@@ -1,14 +1,15 @@
 import { type Clock, type Metrics, silentMetrics } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol/internal';
+import { LictorError, rejected } from '@lictor/protocol/internal';
 import type { Entry, StateMachine } from '@lictor/raft/internal';
 import { commandPrefix, decodeCommand, encodeCommand } from '../fsm/codec.ts';
 import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
 import { checksumOfChunks, collectChunks, RESTORE_ABANDON, RESTORE_COMMIT, type RestoreCommitBody } from '../fsm/commands/restore.ts';
 import { FEATURE_LEVEL, featureLevelOf, hasFeature } from '../fsm/features.ts';
 import type { Fsm, Outcome } from '../fsm/fsm.ts';
-import { decodeChunks, type DecodedSnapshot, encodeSnapshot, SnapshotDecoder } from '../fsm/snapshot/index.ts';
-import { UnknownToThisVersion } from '../fsm/types.ts';
+import { decodeChunks, type DecodedSnapshot, SnapshotDecoder } from '../fsm/snapshot/decode.ts';
+import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
+import { UnknownToThisVersion } from '../fsm/command.ts';
 import type { StateStore } from '../state/store.ts';
 import { cloneTableState, type TableState } from '../state/table-state.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
@@ -146,7 +147,7 @@ export class RaftStateMachine implements StateMachine {
 
   async #decode(chunks: readonly Uint8Array[], checksum: number): Promise<DecodedSnapshot> {
     if ((await this.#slices.runNow(checksumOfChunks(chunks))) !== checksum) {
-      throw new LictorError('rejected', 'the checksum of the restored chunks does not match');
+      throw rejected('the checksum of the restored chunks does not match');
     }
     try {
       return await this.#slices.runNow(decodeChunks(chunks, ALL_TABLES));

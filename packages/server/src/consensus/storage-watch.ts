@@ -1,6 +1,6 @@
 import { type Clock, toError } from '@lictor/base';
 import type { LogStore, SnapshotStore } from '@lictor/raft/internal';
-import { diskFaultOf } from './disk-fault.ts';
+import { diskFaultOf } from './errors.ts';
 import type { RaftStorage } from './storage.ts';
 
 /** The number of recent writes of the log that are kept, the fewest that allow a statement, and for how long they count. */

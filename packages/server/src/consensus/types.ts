@@ -1,7 +1,7 @@
 import type { Parts } from '@lictor/base';
 import type { RaftConfiguration, RaftStats } from '@lictor/protocol/internal';
-import type { DecodedSnapshot } from '../fsm/snapshot/index.ts';
-import type { Command } from '../fsm/types.ts';
+import type { DecodedSnapshot } from '../fsm/snapshot/decode.ts';
+import type { Command } from '../fsm/command.ts';
 
 /** The outcome of a proposal: the index at which it was applied, and the handler's result. */
 export interface Applied<Result> {
@@ -35,7 +35,7 @@ export interface Consensus {
   /** Whether a default read may be answered at once: this server leads, its lease is valid, and all acknowledged entries are applied. */
   readonly mayAnswerReads: boolean;
   /** Whether committed entries wait to be applied here. A follower may have shown them to a reader already. */
-  readonly isApplying?: boolean;
+  readonly isApplying: boolean;
   /** Resolves when a default read may be answered. @throws LictorError `no-leader` */
   leaseBarrier(): Promise<void>;
   /** Whether this server leads and has applied all entries that earlier leaders committed. */
@@ -47,11 +47,11 @@ export interface Consensus {
   /** The time in ms since this server last heard from the leader; 0 on the leader. */
   readonly lastContactMs: number;
   /** Whether this server is a follower whose state is far behind the leader's, and not only by a batch. */
-  readonly isCatchingUp?: boolean;
+  readonly isCatchingUp: boolean;
   /** The code of the system's error, such as `ENOSPC`, while this server cannot write its log and takes no part in Raft. */
-  readonly logFault?: string | undefined;
+  readonly logFault: string | undefined;
   /** Whether this server's state must answer no call, because its log has failed and it has not caught up with a leader since. */
-  readonly isOutdated?: boolean;
+  readonly isOutdated: boolean;
   readonly appliedIndex: number;
   /** The current Raft term. */
   readonly term: number;
@@ -74,4 +74,15 @@ export interface Consensus {
   removeServer(id: string): Promise<void>;
   /** Resolves when another server leads: the one with `id`, or the one with the longest log when it is undefined. @throws LictorError */
   transferLeadership(id?: string): Promise<void>;
+}
+
+/** Whether this server's own state is recent enough for a stale read with this limit, in ms. */
+export function isRecentEnough(consensus: Consensus, maxStaleMs: number | undefined): boolean {
+  if (consensus.isOutdated) return false;
+  return maxStaleMs === undefined || consensus.isLeader || consensus.lastContactMs <= maxStaleMs;
+}
+
+/** Whether this server leads, and has all that any server may have shown in a default read, so that no read goes back behind an earlier one. */
+export function hasNewestState(consensus: Consensus): boolean {
+  return consensus.mayAnswerReads && !consensus.isApplying;
 }

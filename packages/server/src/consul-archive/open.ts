@@ -1,7 +1,8 @@
 import type { Clock, Parts, Random } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { consumeArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
-import { type DecodedSnapshot, encodeSnapshot } from '../fsm/snapshot/index.ts';
+import type { DecodedSnapshot } from '../fsm/snapshot/decode.ts';
+import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
 import type { StateReader } from '../state/types.ts';
 import { ConsulImporter, type ImportedState } from './import/importer.ts';
 

@@ -1,21 +1,23 @@
 import { type Parts, sameValue } from '@lictor/base';
 import type { RaftIndex } from '@lictor/protocol/internal';
-import { type DecodedSnapshot, decodeStream } from '../fsm/snapshot/index.ts';
+import { type DecodedSnapshot, decodeStream } from '../fsm/snapshot/decode.ts';
 import { StateStore } from '../state/store.ts';
-import { aclLearningModesTable } from '../state/tables/acl-learning.ts';
-import { aclAuthMethodsTable, aclBindingRulesTable, aclPoliciesTable, aclRolesTable, aclTokensTable } from '../state/tables/acl.ts';
-import { autopilotTable } from '../state/tables/autopilot.ts';
-import { checksTable } from '../state/tables/checks.ts';
+import {
+  aclAuthMethodsTable,
+  aclBindingRulesTable,
+  aclLearningModesTable,
+  aclPoliciesTable,
+  aclRolesTable,
+  aclTokensTable,
+} from '../state/tables/acl.ts';
+import { checksTable, nodesTable, servicesTable, virtualIpsTable } from '../state/tables/catalog.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { caConfigTable, caRootsTable } from '../state/tables/connect-ca.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
-import { kvTable } from '../state/tables/kv.ts';
-import { nodesTable } from '../state/tables/nodes.ts';
+import { kvTable, sessionsTable } from '../state/tables/kv.ts';
 import { peeringsTable } from '../state/tables/peerings.ts';
 import { preparedQueriesTable } from '../state/tables/prepared-queries.ts';
-import { servicesTable } from '../state/tables/services.ts';
-import { sessionsTable } from '../state/tables/sessions.ts';
-import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
+import { autopilotTable } from '../state/tables/system.ts';
 import type { Table } from '../state/types.ts';
 import { openArchive, type OpenDeps } from './open.ts';
 

@@ -1,8 +1,8 @@
 import { runToEnd } from '@lictor/base';
 import { encodeConfigEntry } from '@lictor/mesh/internal';
 import { jsonInteger, schema } from '@lictor/protocol/internal';
+import { decodeStream } from '../fsm/snapshot/decode.ts';
 import { RECORD_TYPES } from '../fsm/snapshot/format.ts';
-import { decodeStream } from '../fsm/snapshot/index.ts';
 import { configEntriesTable } from '../state/tables/config-entries.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
 import { type ConsulRecord, MSGPACK_RECORDS, recordNameOf } from './read/records.ts';

@@ -50,7 +50,7 @@ export class CatchUpReads {
 
   get shouldForward(): boolean {
     const { consensus, clock } = this.#deps;
-    if (consensus.isCatchingUp !== true) return false;
+    if (!consensus.isCatchingUp) return false;
     const nowMs = clock.monotonic();
     return consensus.leaderAddress === '' ? nowMs < (this.#findLeaderUntilMs ?? Infinity) : nowMs >= this.#pausedUntilMs;
   }

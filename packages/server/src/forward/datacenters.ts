@@ -1,6 +1,7 @@
 import { type Clock, type Random, randomInteger, sleep } from '@lictor/base';
 import {
   type CallOptions,
+  cancelled,
   type Coordinate,
   isRetryLater,
   LictorError,
@@ -93,7 +94,7 @@ export class DatacenterCalls {
         if (!mayRepeat(failure, METHODS[method].isRepeatable) || budget.remainingMs(failure) === 0) throw failure;
       }
       await sleep(clock, RETRY_MS * (0.5 + random.float()), options.signal).catch(() => {
-        throw new LictorError('cancelled', 'request cancelled');
+        throw cancelled();
       });
     }
   }

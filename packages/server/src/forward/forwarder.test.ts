@@ -1,5 +1,6 @@
 import { seededRandom, silentLogger, silentMetrics, sleep } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
+import { tokenNotFound } from '@lictor/mesh/internal';
 import { type CallOptions, LictorError, retryLater, type ServerRpc } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { createScriptedConsensus, type ScriptedConsensus } from '../testing/consensus.ts';
@@ -40,6 +41,7 @@ class Harness {
         metrics: silentMetrics,
         consensus: this.consensus,
         local,
+        otherAddresses: () => ['b:8300', 'c:8300'],
         remote: {
           call: (address, _method, _request, options) => {
             this.remotes.push({ address, options });
@@ -376,5 +378,50 @@ describe('on a follower that is catching up', () => {
     caller.abort();
     await expect(answer).rejects.toBeInstanceOf(Error);
     expect([harness.locals, harness.remotes.length]).toEqual([0, 1]);
+  });
+});
+
+describe('on a server whose log has failed', () => {
+  const STALE = { query: { consistency: 'stale' } } as const;
+
+  function failLog(harness: Harness): Harness {
+    Object.assign(harness.consensus, { logFault: 'ENOSPC', isOutdated: true });
+    return harness;
+  }
+
+  it('a write finds the leader among the others, and the next one goes there at once', async () => {
+    const harness = failLog(new Harness());
+    harness.answer = (attempt) => (attempt === 1 ? fail('no-leader')() : Promise.resolve('remote'));
+    expect([await harness.put(), await harness.put()]).toEqual(['remote', 'remote']);
+    expect(harness.remotes.map(({ address }) => address)).toEqual(['b:8300', 'c:8300', 'c:8300']);
+  });
+
+  it('a write with an unknown outcome goes to no second server', async () => {
+    const harness = failLog(new Harness());
+    harness.answer = fail('outcome-unknown');
+    await expect(harness.put()).rejects.toMatchObject({ code: 'outcome-unknown' });
+    expect(harness.remotes).toHaveLength(1);
+  });
+
+  it('a call that no other server takes fails with the fault of the disk', async () => {
+    const harness = failLog(new Harness());
+    harness.answer = fail('no-leader');
+    await Promise.all([expect(harness.get()).rejects.toThrow('cannot write its Raft log'), harness.clock.advance(HOLD_MS)]);
+  });
+
+  it('a stale read that the failure interrupts goes on elsewhere', async () => {
+    const harness = new Harness();
+    harness.answerLocally = () => {
+      failLog(harness);
+      return fail('unavailable')();
+    };
+    expect(await harness.get(STALE)).toBe('remote');
+  });
+
+  it('only the leader decides that the token of a stale read does not exist', async () => {
+    const harness = failLog(new Harness());
+    harness.answer = (attempt) => (attempt === 1 ? Promise.reject(tokenNotFound()) : Promise.resolve('remote'));
+    expect(await harness.get(STALE)).toBe('remote');
+    expect(harness.remotes.map(({ options }) => options.query?.consistency)).toEqual(['stale', undefined]);
   });
 });

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { Logger } from '@lictor/base';
 import { isTokenNotFound } from '@lictor/mesh/internal';
 import {
   type CallOptions,
@@ -17,9 +17,8 @@ import {
   type ServerRpc,
 } from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
-import { isRecentEnough } from '../consensus/staleness.ts';
-import type { Consensus } from '../consensus/types.ts';
-import { CatchUpReads, type StaleRead } from './catch-up-reads.ts';
+import { isRecentEnough } from '../consensus/types.ts';
+import { CatchUpReads, type CatchUpReadsDeps, type StaleRead } from './catch-up-reads.ts';
 import type { DatacenterCalls } from './datacenters.ts';
 
 /** Calls to another server. */
@@ -36,12 +35,8 @@ export interface ForwarderConfig extends RetryBudgetOptions {
   readonly nodeId: string;
 }
 
-export interface ForwarderDeps {
-  readonly clock: Clock;
-  readonly random: Random;
+export interface ForwarderDeps extends CatchUpReadsDeps {
   readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly consensus: Consensus;
   readonly local: ServerRpc;
   /** Whether `local` can answer a call although this server does not lead. Default: never. */
   readonly readsAsFollower?: (method: string, options: CallOptions) => boolean;
@@ -78,7 +73,7 @@ export class Forwarder implements ServerRpc {
     const rules = rulesOf(method);
     const isForeign = options.datacenter !== undefined && options.datacenter !== '' && options.datacenter !== this.#config.datacenter;
     if (rules !== undefined && isForeign) return this.#forwardToDatacenter(options.datacenter ?? '', method, request, options);
-    if (rules !== undefined && consensus.isOutdated === true && options.query?.consistency === 'stale' && rules.runsOn !== 'leader') {
+    if (rules !== undefined && consensus.isOutdated && options.query?.consistency === 'stale' && rules.runsOn !== 'leader') {
       return this.#readElsewhere(method, request, options);
     }
     if (rules === undefined || rules.runsOn === 'any-server') return local.call(method, request, options);
@@ -112,7 +107,7 @@ export class Forwarder implements ServerRpc {
 
   /** Whether the log has failed while the call waited on this server. */
   #wasInterrupted(thrown: unknown): boolean {
-    return this.#deps.consensus.isOutdated === true && LictorError.from(thrown).code === 'unavailable';
+    return this.#deps.consensus.isOutdated && LictorError.from(thrown).code === 'unavailable';
   }
 
   #readWhileBehind<M extends RpcMethod>(method: M, request: RpcRequest<M>, options: CallOptions): Promise<RpcReply<M>> {
@@ -168,7 +163,7 @@ export class Forwarder implements ServerRpc {
           metrics.incrCounter('rpc.forward');
           return (await this.#deps.remote.call(address, method, request, withoutUpdates(attempt))) as RpcReply<M>;
         }
-        if (consensus.logFault !== undefined || consensus.isOutdated === true)
+        if (consensus.logFault !== undefined || consensus.isOutdated)
           return await this.#askOthers(method, request, withoutUpdates(attempt));
       } catch (thrown) {
         failure = LictorError.from(thrown);

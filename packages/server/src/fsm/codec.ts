@@ -3,7 +3,7 @@ import { LictorError } from '@lictor/protocol/internal';
 import { decodeMsgpack, decodeMsgpackInPlace, encodeMsgpack, encodeMsgpackTemporarily } from '../msgpack/codec.ts';
 import { checkMsgpack, MAX_ENTRY_BYTES } from '../msgpack/measure.ts';
 import { RESTORE_CHUNK } from './commands/restore.ts';
-import type { Command } from './types.ts';
+import type { Command } from './command.ts';
 
 /** Short entries share slabs of this size, because a buffer of its own costs more than encoding a command. */
 const SLAB_BYTES = 32 * 1024;

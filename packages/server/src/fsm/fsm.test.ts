@@ -9,8 +9,8 @@ import { createTestStore } from '../testing/index.ts';
 import { encodeCommand } from './codec.ts';
 import { COMMAND_HANDLERS } from './commands/index.ts';
 import { Fsm } from './fsm.ts';
-import { encodeSnapshot } from './snapshot/index.ts';
-import { CommandFailure, type CommandHandlers, Rollback } from './types.ts';
+import { encodeSnapshot } from './snapshot/encode.ts';
+import { CommandFailure, type CommandHandlers, Rollback } from './command.ts';
 
 const ROW = { Key: 'a', Value: Buffer.alloc(0), Flags: 0, LockIndex: 0, Session: '', CreateIndex: 0, ModifyIndex: 0 };
 

@@ -3,7 +3,7 @@ import { LictorError } from '@lictor/protocol/internal';
 import type { StateStore } from '../state/store.ts';
 import { decodeCommand } from './codec.ts';
 import { COMMAND_METRICS } from './command-metrics.ts';
-import { type Command, CommandFailure, type CommandHandler, type CommandHandlers, Rollback, UnknownToThisVersion } from './types.ts';
+import { type Command, CommandFailure, type CommandHandler, type CommandHandlers, Rollback, UnknownToThisVersion } from './command.ts';
 
 /** A committed log entry; `bytes` is an encoded `Command`. */
 export interface LogEntry {

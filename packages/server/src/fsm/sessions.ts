@@ -1,10 +1,8 @@
 import type { HealthCheck, Session } from '@lictor/protocol/internal';
-import { checksTable, sessionChecksKey } from '../state/tables/checks.ts';
+import { checksTable, sessionChecksKey } from '../state/tables/catalog.ts';
 import { compositeKey, rowKey } from '../state/tables/keys.ts';
-import { kvTable } from '../state/tables/kv.ts';
-import { lockDelaysTable, MAX_LOCK_DELAY_MS } from '../state/tables/lock-delays.ts';
+import { kvTable, lockDelaysTable, MAX_LOCK_DELAY_MS, sessionsTable } from '../state/tables/kv.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../state/tables/prepared-queries.ts';
-import { sessionsTable } from '../state/tables/sessions.ts';
 import type { StateTxn } from '../state/types.ts';
 
 /** Invalidates all sessions of a node that is being removed. */

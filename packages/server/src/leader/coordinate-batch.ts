@@ -1,8 +1,8 @@
 import type { Clock, Logger, Timer } from '@lictor/base';
 import type { NodeCoordinate } from '@lictor/protocol/internal';
-import { COORDINATE_BATCH_UPDATE, type CoordinateBatchBody } from '../fsm/commands/coordinate.ts';
+import { COORDINATE_BATCH_UPDATE, type CoordinateBatchBody } from '../fsm/commands/catalog.ts';
 import type { CoordinateSink } from '../rpc/endpoints/coordinate.ts';
-import { coordinateKey } from '../state/tables/coordinates.ts';
+import { coordinateKey } from '../state/tables/catalog.ts';
 
 /** Updates in one command, and commands in one period. Consul has the same limits. */
 const BATCH_SIZE = 128;

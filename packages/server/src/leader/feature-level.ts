@@ -3,7 +3,7 @@ import { LictorError } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
-import { FEATURE_LEVEL_RAISE, type RaiseFeatureLevelBody } from '../fsm/commands/feature-level.ts';
+import { FEATURE_LEVEL_RAISE, type RaiseFeatureLevelBody } from '../fsm/commands/system.ts';
 import { featureLevelOf } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
 

@@ -3,7 +3,7 @@ import { SliceQueue } from '@lictor/base/system';
 import { type GatewayWrite, reconcileGateways } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol/internal';
 import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
-import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/gateway-status.ts';
+import { GATEWAY_STATUS, type GatewayStatusBody } from '../fsm/commands/config-entry.ts';
 import { hasFeature } from '../fsm/features.ts';
 import { edgeEntriesOf } from '../queries/edge-gateways.ts';
 import type { Waiter } from '../state/notifier.ts';

@@ -3,7 +3,7 @@ import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { LictorError } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
-import { sessionsTable } from '../state/tables/sessions.ts';
+import { sessionsTable } from '../state/tables/kv.ts';
 import { createScriptedConsensus } from '../testing/consensus.ts';
 import { createTestStore } from '../testing/index.ts';
 import { runWhileLeading } from './run-while-leading.ts';

@@ -1,19 +1,18 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
-import type { IngressPlace } from '@lictor/mesh/internal';
 import type { CaProviderFactory } from '@lictor/pki/internal';
 import {
   type AutopilotFields,
   type CaConfigurationRequest,
+  DEFAULT_AUTOPILOT,
   LictorError,
-  type RaftTiming,
   type RpcReply,
   type Secret,
   type ServerRpc,
 } from '@lictor/protocol/internal';
-import type { ServerAclConfig } from '../acl/config.ts';
 import { AclLeader } from '../acl/leader.ts';
-import { type Autopilot, createAutopilot } from '../autopilot/autopilot.ts';
+import { Autopilot } from '../autopilot/autopilot.ts';
 import type { ProbeTarget } from '../autopilot/probes.ts';
+import { type ClusterConfig, DEFAULT_CLUSTER_CONFIG } from '../cluster/config.ts';
 import type { MemberPool, ServerDirectory } from '../cluster/directory.ts';
 import { ConnectCa } from '../connect-ca/manager.ts';
 import { createBackup } from '../consensus/backup.ts';
@@ -23,7 +22,7 @@ import type { Consensus } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { DialPeer } from '../peering/context.ts';
 import { PeeringManager } from '../peering/manager.ts';
-import { type ConfigReplication, createConfigReplication } from '../replication/config-entries/replicator.ts';
+import { createConfigReplication } from '../replication/config-entries/replicator.ts';
 import { SnapshotSchedule } from '../snapshot-schedule/schedule.ts';
 import type { SnapshotPlan } from '../snapshot-schedule/types.ts';
 import type { StateStore } from '../state/store.ts';
@@ -32,32 +31,17 @@ import { CoordinateBatch } from './coordinate-batch.ts';
 import { FeatureLevelTask } from './feature-level.ts';
 import { GatewayController } from './gateway-controller.ts';
 import { MemberReconciler } from './reconcile-members.ts';
-import { type LeaderTasks, runWhileLeading } from './run-while-leading.ts';
+import { runWhileLeading } from './run-while-leading.ts';
 import { SessionTtl } from './session-ttl.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 
-export interface LeaderConfig extends IngressPlace {
-  /** The name of this server's datacenter. Default: `dc1`. */
-  readonly datacenter: string;
-  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
-  readonly nodeId: string;
-  /** The name of this server's node, unique in its datacenter. Default: `server`. */
-  readonly nodeName: string;
-  /** The highest feature level that this server announces. Default: the highest that this version supports. */
-  readonly featureLevel?: number;
-  /**
-   * Raft's heartbeat interval, election timeout and lease, in ms. Default: `raftTiming(5)` of `@lictor/protocol`, for Consul's
-   * `raft_multiplier`.
-   */
-  readonly raftTiming: RaftTiming;
+export interface LeaderConfig extends ClusterConfig {
   /** The first autopilot configuration of a new cluster. Default: Consul's. */
   readonly autopilot: AutopilotFields;
-  /** The settings of the ACL system. Default: null, which disables ACLs. */
-  readonly acl?: ServerAclConfig | null;
   /** Whether the service mesh and its CA are available (`connect.enabled`). Default: true. */
   readonly connectEnabled: boolean;
   /** Whether cluster peering is available (`peering.enabled`). Default: true. */
-  readonly peeringEnabled?: boolean;
+  readonly peeringEnabled: boolean;
   /** The first CA configuration of a new cluster. Default: null, for the built-in CA with its defaults. */
   readonly caConfig: CaConfigurationRequest | null;
   /**
@@ -66,7 +50,7 @@ export interface LeaderConfig extends IngressPlace {
    */
   readonly bootstrapConfigEntries: readonly Readonly<Record<string, unknown>>[];
   /** The datacenter whose config entries this one copies (`config_entries.replicate`). Default: empty, for none. */
-  readonly configEntrySource?: string;
+  readonly configEntrySource: string;
   /** The time in ms for which the leader collects updates of network coordinates before it writes them. Default: 5,000. */
   readonly coordinatePeriodMs: number;
   /** The time in ms for which a removed row leaves a tombstone, by which blocking queries see the removal. Default: 15 minutes. */
@@ -74,6 +58,19 @@ export interface LeaderConfig extends IngressPlace {
   /** The time in ms between two checks for tombstones that are old enough to be reaped. Default: 30,000. */
   readonly tombstoneGranularityMs: number;
 }
+
+export const DEFAULT_LEADER_CONFIG: LeaderConfig = {
+  ...DEFAULT_CLUSTER_CONFIG,
+  autopilot: DEFAULT_AUTOPILOT,
+  connectEnabled: true,
+  peeringEnabled: true,
+  caConfig: null,
+  bootstrapConfigEntries: [],
+  configEntrySource: '',
+  coordinatePeriodMs: 5000,
+  tombstoneTtlMs: 15 * 60_000,
+  tombstoneGranularityMs: 30_000,
+};
 
 export interface LeaderDeps {
   readonly clock: Clock;
@@ -98,28 +95,8 @@ export interface LeaderDeps {
   readonly clusterId: () => string;
 }
 
-/** The tasks that this server runs while it leads. */
-export interface Leader extends LeaderTasks {
-  readonly sessionTimers: SessionTtl;
-  readonly coordinates: CoordinateBatch;
-  readonly featureLevel: FeatureLevelTask;
-  readonly autopilot: Autopilot;
-  /** Null when Connect is disabled. */
-  readonly connectCa: ConnectCa | null;
-  /** Undefined while ACLs are disabled. */
-  readonly acl: AclLeader | undefined;
-  /** Undefined unless this datacenter copies the config entries of the primary. */
-  readonly configReplication: ConfigReplication | undefined;
-  /** Null when peering is disabled. */
-  readonly peering: PeeringManager | null;
-  /** Undefined when this server has no schedule. */
-  readonly snapshots: SnapshotSchedule | undefined;
-}
-
-export function createLeader(
-  config: LeaderConfig,
-  { caLogger, caProviders, remote, snapshotPlan, clusterId, ...deps }: LeaderDeps,
-): Leader {
+/** Creates the tasks that this server runs while it leads. A part that the configuration disables is null or undefined. */
+export function createLeader(config: LeaderConfig, { caLogger, caProviders, remote, snapshotPlan, clusterId, ...deps }: LeaderDeps) {
   const { clock, random, metrics, store, consensus, directory, pool } = deps;
   const logger = deps.logger.named('leader');
   const taskDeps: LeaderTaskDeps = {
@@ -129,7 +106,7 @@ export function createLeader(
     reader: () => store.snapshot().reader(),
     propose: (type, body) => consensus.propose({ type, version: 1, timeMs: clock.now(), body }),
   };
-  const featureLevel = new FeatureLevelTask(config.featureLevel ?? 0, {
+  const featureLevel = new FeatureLevelTask(config.featureLevel, {
     ...taskDeps,
     consensus,
     directory,
@@ -138,7 +115,7 @@ export function createLeader(
   const sessionTimers = new SessionTtl({ ...deps, logger });
   const coordinates = new CoordinateBatch({ ...taskDeps, periodMs: config.coordinatePeriodMs });
   const tombstones = { ttlMs: config.tombstoneTtlMs, granularityMs: config.tombstoneGranularityMs };
-  const autopilot = createAutopilot(
+  const autopilot = new Autopilot(
     { nodeId: config.nodeId, initial: config.autopilot, heartbeatMs: config.raftTiming.heartbeatMs },
     {
       ...taskDeps,
@@ -150,7 +127,7 @@ export function createLeader(
   );
   const connectCa = config.connectEnabled ? new ConnectCa(config, { ...taskDeps, random, logger: caLogger, caProviders }) : null;
   const acl = config.acl ? new AclLeader(config.acl, config.datacenter, { ...deps, ...taskDeps }) : undefined;
-  const { datacenter, nodeName, peeringEnabled = true } = config;
+  const { datacenter, nodeName, peeringEnabled, configEntrySource } = config;
   const peering = peeringEnabled
     ? new PeeringManager({ ...deps, ...taskDeps, logger: deps.logger.named('peering'), datacenter, nodeName, connectCa })
     : null;
@@ -160,7 +137,6 @@ export function createLeader(
       { ...snapshotPlan, datacenter, nodeName },
       { ...taskDeps, logger: deps.logger.named('snapshots'), clusterId, createBackup: () => createBackup(store, consensus, clock) },
     );
-  const { configEntrySource = '' } = config;
   const configReplication =
     configEntrySource === '' ? undefined : createConfigReplication(configEntrySource, { ...deps, ...taskDeps, datacenter });
   const bootstrapDeps = { ...taskDeps, isReplicating: configReplication !== undefined };

@@ -11,16 +11,19 @@ import {
 } from '@lictor/protocol/internal';
 import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
+import { NO_PROXY } from '../fsm/catalog/rows.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type DeregisterBody, type RegisterBody } from '../fsm/commands/catalog.ts';
-import { checkKey, checksTable } from '../state/tables/checks.ts';
-import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
-import { serviceKey, servicesTable } from '../state/tables/services.ts';
+import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
-import { CONSUL_SERVICE, consulService, serfHealth, versionOf } from './reconcile-rows.ts';
 
 export type Correction =
   | { readonly type: typeof CATALOG_REGISTER; readonly body: RegisterBody }
   | { readonly type: typeof CATALOG_DEREGISTER; readonly body: DeregisterBody };
+
+export const CONSUL_SERVICE = 'consul';
+
+/** The outputs that Consul writes. */
+const OUTPUTS = { passing: 'Agent alive and reachable', critical: 'Agent not live or unreachable' } as const;
 
 /**
  * The changes that make the catalog match one member, in order. They keep the node's other fields, such as its metadata, which others write.
@@ -122,4 +125,67 @@ export function memberNodes(reader: StateReader): ReadonlyMap<string, string> {
 
 function sameName(left: string, right: string): boolean {
   return nodeKey(left) === nodeKey(right);
+}
+
+/** The check that shows whether gossip can reach a member's node. */
+export function serfHealth(node: string, status: keyof typeof OUTPUTS, output: string = OUTPUTS[status]): HealthCheck {
+  return {
+    Node: node,
+    CheckID: SERF_HEALTH_CHECK_ID,
+    Name: 'Serf Health Status',
+    Status: status,
+    Notes: '',
+    Output: output,
+    ServiceID: '',
+    ServiceName: '',
+    ServiceTags: [],
+    Type: '',
+    Interval: '',
+    Timeout: '',
+    ExposedPort: 0,
+    Definition: {},
+    PeerName: '',
+    CreateIndex: 0,
+    ModifyIndex: 0,
+  };
+}
+
+/** The instance of the `consul` service that represents a server. */
+function consulService(member: Member): NodeService {
+  const isReplica = String(member.tags['read_replica'] === '1');
+  const grpcPort = portOfMember(member, 'grpc_port');
+  const grpcTlsPort = portOfMember(member, 'grpc_tls_port');
+  return {
+    Kind: '',
+    ID: CONSUL_SERVICE,
+    Service: CONSUL_SERVICE,
+    Tags: [],
+    Address: '',
+    TaggedAddresses: null,
+    Meta: {
+      ...(grpcPort > 0 ? { grpc_port: String(grpcPort) } : {}),
+      ...(grpcTlsPort > 0 ? { grpc_tls_port: String(grpcTlsPort) } : {}),
+      non_voter: isReplica,
+      raft_version: '3',
+      read_replica: isReplica,
+      serf_protocol_current: '2',
+      serf_protocol_max: '5',
+      serf_protocol_min: '1',
+      version: versionOf(member),
+    },
+    Port: portOfMember(member, 'port'),
+    SocketPath: '',
+    Weights: { Passing: 1, Warning: 1 },
+    EnableTagOverride: false,
+    Proxy: NO_PROXY,
+    Connect: { Native: false },
+    PeerName: '',
+    CreateIndex: 0,
+    ModifyIndex: 0,
+  };
+}
+
+/** The version of Consul's API that a member reports. Its build tag is `1.21.0:` or `1.21.0:revision`. */
+function versionOf({ tags }: Member): string {
+  return tags['build']?.split(':', 1)[0] ?? '';
 }

@@ -4,7 +4,7 @@ import { parseConfigEntry } from '@lictor/mesh/internal';
 import type { Member } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
-import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';
+import { FEATURE_LEVEL_RAISE } from '../fsm/commands/system.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { FEATURE_LEVEL } from '../fsm/features.ts';
 import { catalogReads, catalogWrites } from '../rpc/endpoints/catalog.ts';

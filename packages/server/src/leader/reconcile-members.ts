@@ -4,7 +4,7 @@ import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { MemberPool } from '../cluster/directory.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../fsm/commands/catalog.ts';
-import { nodeKey } from '../state/tables/nodes.ts';
+import { nodeKey } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 import { correctionsFor, memberNodes } from './reconcile-catalog.ts';
 

@@ -3,7 +3,7 @@ import { parseDuration } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import { SESSION_DESTROY } from '../fsm/commands/session.ts';
 import type { StateStore } from '../state/store.ts';
-import { sessionsTable } from '../state/tables/sessions.ts';
+import { sessionsTable } from '../state/tables/kv.ts';
 
 export interface SessionTtlDeps {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Timer } from '@lictor/base';
 import type { Consensus } from '../consensus/types.ts';
-import { TOMBSTONE_REAP } from '../fsm/commands/tombstone.ts';
+import { TOMBSTONE_REAP } from '../fsm/commands/system.ts';
 import type { StateStore } from '../state/store.ts';
 
 export interface TombstoneGcConfig {

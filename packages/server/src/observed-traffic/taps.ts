@@ -15,7 +15,7 @@ import {
 } from '@lictor/protocol/internal';
 import { noLeader } from '../consensus/errors.ts';
 import type { Consensus } from '../consensus/types.ts';
-import type { Indexed, TapOperations } from '../rpc/endpoints/tap.ts';
+import type { Indexed, TapOperations } from '../rpc/endpoints/traffic.ts';
 import { TapBuffer } from './tap-buffer.ts';
 
 /** A tap ends this long after its last read. */

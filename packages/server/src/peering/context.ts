@@ -1,6 +1,6 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import { trustDomainOf } from '@lictor/pki/internal';
-import { LictorError } from '@lictor/protocol/internal';
+import { rejected } from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { applyPeeringCommand, type PeeringBody, type PeeringCommand } from '../fsm/commands/peering.ts';
 import type { StateStore } from '../state/store.ts';
@@ -51,6 +51,6 @@ export async function commit<Type extends PeeringCommand>(context: PeeringContex
 export function readOwnIdentity(reader: StateReader, Datacenter: string): ClusterIdentity {
   const config = readCaConfig(reader);
   const roots = readCaRoots(reader).toSorted((a, b) => Number(b.Active) - Number(a.Active) || b.CreateIndex - a.CreateIndex);
-  if (config === undefined || roots.length === 0) throw new LictorError('rejected', 'CA has not finished initializing');
+  if (config === undefined || roots.length === 0) throw rejected('CA has not finished initializing');
   return { TrustDomain: trustDomainOf(config.ClusterID), Datacenter, RootPEMs: roots.slice(0, MAX_ROOTS).map(({ RootCert }) => RootCert) };
 }

@@ -6,6 +6,7 @@ import {
   type PeeringEstablishRequest,
   peeringServerName,
   type PeeringTokenRequest,
+  rejected,
   Secret,
 } from '@lictor/protocol/internal';
 import { checkTrustDomainIsFree, findPeering } from '../fsm/commands/peering.ts';
@@ -193,8 +194,4 @@ async function undoWrite(id: string, before: PeeringRow | undefined, context: Pe
   }
   await commit(context, 'peering.write', { settings: before, establishment: '' });
   if (before.State === 'TERMINATED') await commit(context, 'peering.state', { id, state: 'TERMINATED' });
-}
-
-function rejected(message: string): LictorError {
-  return new LictorError('rejected', message);
 }

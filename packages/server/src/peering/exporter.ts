@@ -1,14 +1,17 @@
 import { sameValue, sleep } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import type { CheckServiceNode } from '@lictor/protocol/internal';
+import { compileChain, isHttpLike } from '@lictor/mesh/internal';
+import { type CheckServiceNode, foldName, LictorError } from '@lictor/protocol/internal';
 import type { ExportedInstance } from '../fsm/catalog/imported.ts';
-import { exportedTo, findExports } from '../queries/exports.ts';
-import { findAnnouncedAddresses } from '../queries/peering-addresses.ts';
-import type { PeeringRow } from '../state/tables/peerings.ts';
-import { serviceKey } from '../state/tables/services.ts';
+import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { exportedTo, findExports, isMeshName } from '../queries/exports.ts';
+import { findGatewaysOf } from '../queries/gateway-links.ts';
+import { findAnnouncedAddresses, findMeshGateways, wanAddressOf, withHealth } from '../queries/peering-addresses.ts';
+import { serviceKey, servicesTable } from '../state/tables/catalog.ts';
+import type { PeeringRow, ServiceOffer } from '../state/tables/peerings.ts';
+import type { StateReader } from '../state/types.ts';
 import { type PeeringContext, readOwnIdentity } from './context.ts';
-import { readExportedService, toExportedInstance } from './exported-service.ts';
-import { BATCH_SIZE, MAX_ADDRESSES, MAX_INSTANCES_PER_SERVICE, MAX_KEYS_BYTES, MAX_SERVICES } from './limits.ts';
+import { BATCH_SIZE, MAX_ADDRESSES, MAX_IDENTITIES, MAX_INSTANCES_PER_SERVICE, MAX_KEYS_BYTES, MAX_SERVICES } from './limits.ts';
 import type { PeeringMessage } from './messages.ts';
 import type { PeeringStream } from './stream.ts';
 import { isCatalogName, isDialable, isValidInstance } from './validate.ts';
@@ -26,6 +29,8 @@ type Subject = string | typeof CLUSTER | typeof EXPORTS;
  * a new key and is sent again.
  */
 type SentInstances = ReadonlyMap<CheckServiceNode['Service'], ExportedInstance>;
+
+const OUTSIDE_THE_MESH = { Protocol: 'tcp', Identities: [] };
 
 /**
  * Sends this cluster's exports to one peer, and afterwards their changes. The state is read only when the peer has taken the previous
@@ -132,4 +137,57 @@ export class Exporter {
     if (count > 0)
       this.#context.logger.warn('not exporting what is beyond the limits of peering', { peer: this.#peering.Name, what, count });
   }
+}
+
+/** Reads an exported service with its instances. For a service in the mesh it adds the mesh gateways through which peers call it. */
+function readExportedService(
+  reader: StateReader,
+  Service: string,
+  Consumer: string,
+  datacenter: string,
+): { readonly offer: ServiceOffer; readonly sources: readonly CheckServiceNode[] } {
+  const offer = { Service, Consumer, ...readMeshOffer(reader, Service, datacenter) };
+  const rows = [...reader.find(servicesTable, 'service', foldName(Service))].filter(({ Kind }) => Kind === '');
+  return { offer, sources: [...(offer.Identities.length === 0 ? [] : findMeshGateways(reader)), ...withHealth(reader, rows)] };
+}
+
+function readMeshOffer(reader: StateReader, service: string, datacenter: string): Pick<ServiceOffer, 'Protocol' | 'Identities'> {
+  if (!isMeshName(service)) return OUTSIDE_THE_MESH;
+  try {
+    const chain = compileChain({ service, datacenter, trustDomain: 'consul', lookUp: (kind, name) => readConfigEntry(reader, kind, name) });
+    const [proxy] = reader.find(servicesTable, 'connect', foldName(service));
+    const [gateway] = findGatewaysOf(reader, 'terminating-gateway', service);
+    if (chain.Default === true && proxy === undefined && gateway === undefined) return OUTSIDE_THE_MESH;
+    // The mesh gateway terminates HTTP and routes the request itself, so the peer needs no identities of the chain's targets.
+    if (isHttpLike(chain.Protocol)) return { Protocol: chain.Protocol, Identities: [service] };
+    const targets = Object.values(chain.Targets).flatMap((target) => (target.Peer === undefined ? target.Service : []));
+    return { Protocol: 'tcp', Identities: [...new Set([service, ...targets])].filter(isMeshName).slice(0, MAX_IDENTITIES) };
+  } catch (error) {
+    // A discovery chain that does not compile has no targets, so the service is exported as one outside the mesh.
+    if (error instanceof LictorError) return OUTSIDE_THE_MESH;
+    throw error;
+  }
+}
+
+function toExportedInstance(service: string, source: CheckServiceNode): ExportedInstance {
+  const { CreateIndex: _created, ModifyIndex: _modified, ...Node } = source.Node;
+  const { Kind, ID, Address, Port, TaggedAddresses, Tags, Meta, Weights } = source.Service;
+  const Status = (['critical', 'warning'] as const).find((status) => source.Checks.some((check) => check.Status === status)) ?? 'passing';
+  const shared = { Node, Weights, Status } as const;
+  if (Kind === 'mesh-gateway') {
+    const { host, port } = wanAddressOf(source);
+    return {
+      ...shared,
+      ID: `${service}-sidecar-proxy-${ID}`,
+      IsGateway: true,
+      Address: host,
+      Port: port,
+      TaggedAddresses: null,
+      Tags: [],
+      Meta: null,
+    };
+  }
+  // The virtual IP is not exported, because the peer assigns the same address to another service.
+  const tagged = TaggedAddresses && Object.fromEntries(Object.entries(TaggedAddresses).filter(([tag]) => tag !== 'consul-virtual'));
+  return { ...shared, ID, IsGateway: false, Address, Port, TaggedAddresses: tagged, Tags, Meta };
 }

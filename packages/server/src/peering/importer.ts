@@ -2,7 +2,7 @@ import { foldName } from '@lictor/protocol/internal';
 import { importedServicesTable, ofPeer } from '../state/tables/imported.ts';
 import { keyPrefix, rowKey } from '../state/tables/keys.ts';
 import { importedOffersTable, offerKey, type PeeringRow, trustBundlesTable } from '../state/tables/peerings.ts';
-import { serviceKey } from '../state/tables/services.ts';
+import { serviceKey } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 import { commit, type PeeringContext } from './context.ts';
 import { BATCH_SIZE, MAX_IMPORTED_SIZE, MAX_INSTANCES_PER_SERVICE } from './limits.ts';

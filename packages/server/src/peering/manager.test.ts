@@ -2,7 +2,7 @@ import { randomInteger, seededRandom } from '@lictor/base';
 import { allowAll } from '@lictor/mesh/internal';
 import { decode, preparedQueryDefinition } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { encodeSnapshot } from '../fsm/snapshot/index.ts';
+import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
 import { contextOfPeer } from '../queries/peer-view.ts';
 import { ALL_TABLES } from '../state/tables/index.ts';
 import { peeringSecretsTable } from '../state/tables/peerings.ts';

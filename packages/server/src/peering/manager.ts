@@ -1,7 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import type { SecureContext } from 'node:tls';
 import { oneAtATime } from '@lictor/base';
-import { LictorError, type PeeringActivity, type PeeringEstablishRequest, type PeeringTokenRequest } from '@lictor/protocol/internal';
+import {
+  LictorError,
+  type PeeringActivity,
+  type PeeringEstablishRequest,
+  type PeeringTokenRequest,
+  rejected,
+} from '@lictor/protocol/internal';
 import type { ConnectCa } from '../connect-ca/manager.ts';
 import type { LeaderTask } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
@@ -149,8 +155,7 @@ export class PeeringManager implements LeaderTask, PeeringPort {
   }
 
   #requireReady(): AbortSignal {
-    if (this.#certificate === null)
-      throw new LictorError('rejected', "connect.enabled must be set to true in the server's configuration for peering");
+    if (this.#certificate === null) throw rejected("connect.enabled must be set to true in the server's configuration for peering");
     if (this.#leadership === undefined) throw new LictorError('unavailable', 'the leader is not ready yet');
     return this.#leadership.signal;
   }

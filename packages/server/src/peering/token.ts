@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { decode, LictorError, peeringServerName, schema, Secret } from '@lictor/protocol/internal';
+import { decode, peeringServerName, rejected, schema, Secret } from '@lictor/protocol/internal';
 import { isUuid } from '../fsm/prepared-query/guards.ts';
 import type { Acceptor, ClusterIdentity } from '../state/tables/peerings.ts';
 import { areValidAddresses, parseClusterIdentity, requireValid } from './validate.ts';
@@ -53,12 +53,11 @@ export function parsePeeringToken(text: string): PeeringToken {
 function decodeToken(text: string): schema.Infer<typeof tokenJson> {
   const foreign = text.search(/[^A-Za-z0-9+/=]/);
   const validLength = foreign >= 0 ? foreign : text.length - (text.length % 4);
-  if (validLength < text.length)
-    throw new LictorError('rejected', `failed to decode token: illegal base64 data at input byte ${validLength}`);
+  if (validLength < text.length) throw rejected(`failed to decode token: illegal base64 data at input byte ${validLength}`);
   try {
     return decode(tokenJson, JSON.parse(Buffer.from(text, 'base64').toString()));
   } catch {
-    throw new LictorError('rejected', 'failed to decode token: it is not a peering token');
+    throw rejected('failed to decode token: it is not a peering token');
   }
 }
 

@@ -11,10 +11,9 @@ import {
 import { type AllowedUpstream, foldName, type Intention, type StrictService, WILDCARD } from '@lictor/protocol/internal';
 import { formatVirtualIp } from '../fsm/catalog/virtual-ips.ts';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { type ServiceRow, servicesTable, virtualIpsTable } from '../state/tables/catalog.ts';
 import { foldAddress } from '../state/tables/keys.ts';
 import { importedOffersTable } from '../state/tables/peerings.ts';
-import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
-import { virtualIpsTable } from '../state/tables/virtual-ips.ts';
 import { KEY_SEPARATOR, type StateReader } from '../state/types.ts';
 import { auditScopeOf } from './audit-mode.ts';
 

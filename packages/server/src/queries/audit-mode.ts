@@ -1,4 +1,4 @@
-import { type AuditScope, LictorError } from '@lictor/protocol/internal';
+import { type AuditScope, rejected } from '@lictor/protocol/internal';
 import { readConfigEntries, readConfigEntry } from '../fsm/config-entries/write.ts';
 import { hasFeature } from '../fsm/features.ts';
 import type { StateReader } from '../state/types.ts';
@@ -11,6 +11,5 @@ export function auditScopeOf(reader: StateReader, destination: string): AuditSco
 
 /** @throws LictorError `rejected` while a server may not know audit mode */
 export function requireAuditFeature(reader: StateReader): void {
-  if (!hasFeature(reader, 'audit-mode'))
-    throw new LictorError('rejected', 'Audit mode can be used once all servers run a version that has it');
+  if (!hasFeature(reader, 'audit-mode')) throw rejected('Audit mode can be used once all servers run a version that has it');
 }

@@ -2,12 +2,11 @@ import type { Steps } from '@lictor/base';
 import { compileChain, type Decision, evaluateIntention, type Verdict } from '@lictor/mesh/internal';
 import { foldName, type Intention, WILDCARD } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
+import { type ServiceRow, servicesTable } from '../state/tables/catalog.ts';
 import { gatewayServicesOf, isGateway } from '../state/tables/config-entries.ts';
-import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 import { auditScopeOf } from './audit-mode.ts';
 import { findServicesBehind } from './summaries/gateways.ts';
-import { localUpstreams } from './summaries/topology.ts';
 
 export interface IntentionRules {
   readonly datacenter: string;
@@ -80,4 +79,11 @@ function findDestinations(reader: StateReader, service: string, datacenter: stri
     ({ Peer, Datacenter, External }) => !Peer && Datacenter === datacenter && External !== true,
   );
   return new Set(local.map(({ Service }) => Service));
+}
+
+/** The names of a sidecar's upstreams that are services of this datacenter. */
+export function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly string[] {
+  return Proxy.Upstreams.flatMap(({ DestinationType, DestinationPeer, DestinationName, Datacenter }) =>
+    DestinationType === 'prepared_query' || DestinationPeer || (Datacenter || datacenter) !== datacenter ? [] : DestinationName,
+  );
 }

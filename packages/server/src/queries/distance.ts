@@ -1,5 +1,5 @@
 import type { Coordinate } from '@lictor/protocol/internal';
-import { coordinateKey, coordinatesTable } from '../state/tables/coordinates.ts';
+import { coordinateKey, coordinatesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 
 /** Network segments are an Enterprise feature; all coordinates are in the default segment. */

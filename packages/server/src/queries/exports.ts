@@ -2,7 +2,7 @@ import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol/inter
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { CHAIN_KINDS, configEntriesTable, configEntryKindPrefix, objectsOf } from '../state/tables/config-entries.ts';
 import { rowKey } from '../state/tables/keys.ts';
-import { meshServiceOf, servicesTable } from '../state/tables/services.ts';
+import { meshServiceOf, servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 
 /** The service of the servers is never exported. */

@@ -1,9 +1,9 @@
 import { isObject } from '@lictor/base';
-import { type ConfigEntry, type GatewayService, WILDCARD } from '@lictor/protocol/internal';
+import { type GatewayService, WILDCARD } from '@lictor/protocol/internal';
 import { protocolOf } from '../fsm/config-entries/chain.ts';
+import { readEntryByKey } from '../fsm/config-entries/graph.ts';
 import {
   configEntriesTable,
-  configEntryKey,
   configEntryKindPrefix,
   type ConfiguredGatewayService,
   type GatewayEntry,
@@ -13,7 +13,7 @@ import {
   isGateway,
 } from '../state/tables/config-entries.ts';
 import { foldName } from '../state/tables/keys.ts';
-import { servicesTable } from '../state/tables/services.ts';
+import { servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 
 /** The service of the Consul servers. No wildcard covers it. */
@@ -82,7 +82,7 @@ function isCovered(reader: StateReader, kind: GatewayKind, service: string): boo
 
 /** The wildcard of a listener covers only services with the listener's protocol. */
 function hasListenerProtocol(reader: StateReader, { listener }: ConfiguredGatewayService, service: string): boolean {
-  return listener === undefined || listener.Protocol === protocolOf((kind, name) => read(reader, kind, name), service);
+  return listener === undefined || listener.Protocol === protocolOf((kind, name) => readEntryByKey(reader, kind, name), service);
 }
 
 function toLink(reader: StateReader, entry: GatewayEntry, { fields, listener }: ConfiguredGatewayService, service: string): GatewayService {
@@ -120,11 +120,7 @@ function serviceKind(reader: StateReader, service: string): Pick<GatewayService,
 }
 
 function isDestination(reader: StateReader, service: string): boolean {
-  return isObject(read(reader, 'service-defaults', service)?.Destination);
-}
-
-function read(reader: StateReader, kind: ConfigEntry['Kind'], name: string): ConfigEntry | undefined {
-  return reader.get(configEntriesTable, configEntryKey(kind, name));
+  return isObject(readEntryByKey(reader, 'service-defaults', service)?.Destination);
 }
 
 function text<Field extends string>(field: Field, source: Readonly<Record<string, unknown>>): { readonly [F in Field]?: string } {

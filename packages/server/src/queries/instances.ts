@@ -1,8 +1,15 @@
-import { type HealthCheck, LictorError, type Node, type ServiceInstance, type ServiceQuery } from '@lictor/protocol/internal';
-import { checkGroupKey, checkGroupsTable, checkKey, checksTable } from '../state/tables/checks.ts';
+import { type HealthCheck, type Node, rejected, type ServiceInstance, type ServiceQuery } from '@lictor/protocol/internal';
+import {
+  checkGroupKey,
+  checkGroupsTable,
+  checkKey,
+  checksTable,
+  nodeKey,
+  nodesTable,
+  type ServiceRow,
+  servicesTable,
+} from '../state/tables/catalog.ts';
 import { foldName } from '../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
-import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 import { isHidden, mayReadInstance, type ReadContext, visible } from './acl.ts';
 import { findGatewaysOf } from './gateway-links.ts';
@@ -13,7 +20,7 @@ import { findGatewaysOf } from './gateway-links.ts';
  * reader and the context have to be those of that peer (`peer-view.ts`).
  */
 export function findInstances(reader: StateReader, query: ServiceQuery, context: ReadContext): readonly ServiceInstance[] {
-  if (query.service === '') throw new LictorError('rejected', 'Must provide service name');
+  if (query.service === '') throw rejected('Must provide service name');
   const { authorizer } = context;
   if (isHidden(context, 'service', query.service)) return [];
 

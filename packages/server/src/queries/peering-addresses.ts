@@ -1,9 +1,8 @@
 import { type HostPort, isObject, joinHostPort } from '@lictor/base';
 import { type CheckServiceNode, isSameName } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
-import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
+import { nodeKey, nodesTable, type ServiceRow, servicesTable } from '../state/tables/catalog.ts';
 import type { Acceptor } from '../state/tables/peerings.ts';
-import { type ServiceRow, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 import { createCheckLookup } from './instances.ts';
 

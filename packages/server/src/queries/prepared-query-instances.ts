@@ -6,7 +6,7 @@ import type {
   PreparedQueryService,
 } from '@lictor/protocol/internal';
 import { foldAddress } from '../state/tables/keys.ts';
-import { nodesTable } from '../state/tables/nodes.ts';
+import { nodesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 import type { ReadContext } from './acl.ts';
 import { sortByDistance } from './distance.ts';

@@ -1,6 +1,6 @@
 import { messageOf } from '@lictor/base';
 import { type Authorizer, permissionDeniedById, unobserved } from '@lictor/mesh/internal';
-import { LictorError, type PreparedQuery, type PreparedQueryDefinition } from '@lictor/protocol/internal';
+import { LictorError, type PreparedQuery, type PreparedQueryDefinition, rejected } from '@lictor/protocol/internal';
 import { isUuid, MAX_NAME_LENGTH } from '../fsm/prepared-query/guards.ts';
 import { isTemplate, templateOf } from '../fsm/prepared-query/template.ts';
 import { foldName } from '../state/tables/keys.ts';
@@ -13,11 +13,11 @@ import type { StateReader } from '../state/types.ts';
  * @throws LictorError `rejected`, `not-found`
  */
 export function resolveQuery(reader: StateReader, idOrName: string, segment: string): PreparedQuery {
-  if (idOrName === '') throw new LictorError('rejected', 'Missing Query ID');
+  if (idOrName === '') throw rejected('Missing Query ID');
   if (idOrName.length > MAX_NAME_LENGTH) throw queryNotFound();
   const byId = isUuid(idOrName) ? reader.get(preparedQueriesTable, preparedQueryKey(idOrName)) : undefined;
   if (byId !== undefined && isTemplate(byId)) {
-    throw new LictorError('rejected', 'prepared query templates can only be resolved up by name, not by ID');
+    throw rejected('prepared query templates can only be resolved up by name, not by ID');
   }
   const found = byId ?? findByName(reader, foldName(idOrName));
   if (found === undefined) throw queryNotFound();
@@ -50,7 +50,7 @@ function render(query: PreparedQuery, name: string, segment: string): PreparedQu
   try {
     return { ...query, Service: templateOf(query).render(name, segment) };
   } catch (thrown) {
-    throw new LictorError('rejected', messageOf(thrown), { cause: thrown });
+    throw rejected(messageOf(thrown), { cause: thrown });
   }
 }
 

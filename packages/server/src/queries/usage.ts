@@ -1,7 +1,6 @@
 import type { Usage } from '@lictor/protocol/internal';
+import { nodesTable, servicesTable } from '../state/tables/catalog.ts';
 import { foldName } from '../state/tables/keys.ts';
-import { nodesTable } from '../state/tables/nodes.ts';
-import { servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 
 const NATIVE = 'connect-native';

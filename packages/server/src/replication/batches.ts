@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { rejected } from '@lictor/protocol/internal';
 import type { StateReader } from '../state/types.ts';
 
 /** A reply of the primary and a log entry of a secondary each hold one batch, which ends with the row that reaches one of these limits. */
@@ -67,7 +67,7 @@ export function createBatchPacer(clock: Clock, signal: AbortSignal): () => Promi
 
 /** Refuses a secondary's query that would wait for an index which a rebuilt primary may not reach for a long time. @throws LictorError */
 export function requireReachedIndex(reader: StateReader, knownIndex: number): void {
-  if (knownIndex > reader.appliedIndex) throw new LictorError('rejected', 'the index of the primary datacenter went backwards');
+  if (knownIndex > reader.appliedIndex) throw rejected('the index of the primary datacenter went backwards');
 }
 
 function sizeOf(value: object | null): number {

@@ -3,8 +3,7 @@ import { SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { ACL_AUTH_METHOD_SET, ACL_BINDING_RULE_SET } from '../fsm/commands/acl-auth.ts';
 import { ACL_POLICY_SET, ACL_ROLE_SET, ACL_TOKEN_SET } from '../fsm/commands/acl.ts';
 import { CATALOG_REGISTER, type RegisterBody } from '../fsm/commands/catalog.ts';
-import { CONFIG_ENTRY_BATCH } from '../fsm/commands/config-entry-batch.ts';
-import { CONFIG_ENTRY_APPLY } from '../fsm/commands/config-entry.ts';
+import { CONFIG_ENTRY_APPLY, CONFIG_ENTRY_BATCH } from '../fsm/commands/config-entry.ts';
 import { INTENTION_APPLY } from '../fsm/commands/intention.ts';
 import { KV_APPLY, type KvApplyBody } from '../fsm/commands/kv.ts';
 import { PREPARED_QUERY_SET } from '../fsm/commands/prepared-query.ts';
@@ -12,11 +11,9 @@ import { RESTORE_BEGIN, RESTORE_CHUNK } from '../fsm/commands/restore.ts';
 import { SESSION_CREATE } from '../fsm/commands/session.ts';
 import { TXN_APPLY, type TxnApplyBody } from '../fsm/commands/txn.ts';
 import type { IntentionEdit } from '../fsm/config-entries/intentions.ts';
-import type { Command } from '../fsm/types.ts';
-import { checkKey, checksTable } from '../state/tables/checks.ts';
+import type { Command } from '../fsm/command.ts';
+import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../state/tables/catalog.ts';
 import { kvTable } from '../state/tables/kv.ts';
-import { nodeKey, nodesTable } from '../state/tables/nodes.ts';
-import { serviceKey, servicesTable } from '../state/tables/services.ts';
 import type { StateReader } from '../state/types.ts';
 
 const ALWAYS: ReadonlySet<string> = new Set([

@@ -4,7 +4,7 @@ import { parseRaftStats } from '../autopilot/probes.ts';
 import type { TrackedServer } from '../autopilot/types.ts';
 import { CATALOG_REGISTER } from '../fsm/commands/catalog.ts';
 import { SESSION_CREATE } from '../fsm/commands/session.ts';
-import { serfHealth } from '../leader/reconcile-rows.ts';
+import { serfHealth } from '../leader/reconcile-catalog.ts';
 import { createTestServer, type TestServer } from '../testing/index.ts';
 import { ResourceMonitor } from './monitor.ts';
 
@@ -37,7 +37,7 @@ function register(Node: string, CheckID: string, status: 'passing' | 'critical')
 async function levelAt(live: number, garbage = 0): Promise<string | undefined> {
   Object.assign(heap, { live, garbage });
   await server.clock.advance(5000);
-  return server.vitals?.().memory?.level;
+  return server.vitals().memory?.level;
 }
 
 describe('a server near its memory limit', () => {

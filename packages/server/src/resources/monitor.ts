@@ -3,7 +3,7 @@ import { type DiskUsage, LictorError, type RaftStats, type ServerVitals } from '
 import type { TrackedServer } from '../autopilot/types.ts';
 import type { RaftConsensus } from '../consensus/raft-consensus.ts';
 import type { ResourceGuard } from '../consensus/types.ts';
-import type { Command } from '../fsm/types.ts';
+import type { Command } from '../fsm/command.ts';
 import type { StateStore } from '../state/store.ts';
 import { addsData } from './adds-data.ts';
 import { describeMemory, type MemoryGauge, MemoryWatch, shareOf } from './memory-watch.ts';

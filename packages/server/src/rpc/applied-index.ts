@@ -1,5 +1,5 @@
 import type { Clock } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { cancelled, LictorError } from '@lictor/protocol/internal';
 import type { StateStore } from '../state/store.ts';
 
 interface Wait {
@@ -26,9 +26,9 @@ export class AppliedIndexWaits {
   /** @throws LictorError `deadline-exceeded`, `cancelled` */
   wait(index: number, waitMs: number, signal?: AbortSignal): Promise<void> {
     if (this.#store.appliedIndex >= index) return Promise.resolve();
-    if (signal?.aborted) return Promise.reject(new LictorError('cancelled', 'request cancelled'));
+    if (signal?.aborted) return Promise.reject(cancelled());
     return new Promise((resolve, reject) => {
-      const onAbort = (): void => wait.settle(new LictorError('cancelled', 'request cancelled'));
+      const onAbort = (): void => wait.settle(cancelled());
       const onTimeout = (): void => {
         wait.settle(new LictorError('deadline-exceeded', `this server has not applied index ${index} in time`));
       };

@@ -2,8 +2,7 @@ import type { Clock, MetricLabels, Metrics } from '@lictor/base';
 import { type QueryOptions, type RpcMethod, rulesOf, type ServerRpc } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
 import type { DatacenterDirectory } from '../forward/datacenters.ts';
-import { consulNameOf } from './consul-names.ts';
-import { chargeKeptAnswers } from './kept-answer-charge.ts';
+import { withCacheHitHooks } from './cache-hit-hooks.ts';
 
 export interface CallTimesDeps {
   readonly clock: Clock;
@@ -11,6 +10,33 @@ export interface CallTimesDeps {
   readonly consensus: Pick<Consensus, 'isLeader'>;
   readonly datacenters: DatacenterDirectory;
 }
+
+interface Call {
+  readonly method: RpcMethod;
+  readonly datacenter: string | undefined;
+  readonly query: QueryOptions | undefined;
+}
+
+const RENAMED: { readonly [M in RpcMethod]?: string } = {
+  'ACL.Bootstrap': 'ACL.BootstrapTokens',
+  'ACL.ResolveToken': 'ACL.TokenRead',
+  'ACL.TokenSelf': 'ACL.TokenRead',
+  'Catalog.VirtualIp': 'Catalog.VirtualIPForService',
+  'Event.Fire': 'Internal.EventFire',
+  'Intention.Create': 'Intention.Apply',
+  'Intention.Delete': 'Intention.Apply',
+  'Intention.DeleteExact': 'Intention.Apply',
+  'Intention.GetExact': 'Intention.Get',
+  'Intention.Update': 'Intention.Apply',
+  'Intention.UpsertExact': 'Intention.Apply',
+  'Intention.Upstreams': 'Internal.IntentionUpstreams',
+  'Operator.Keyring': 'Internal.KeyringOperation',
+  'PreparedQuery.Create': 'PreparedQuery.Apply',
+  'PreparedQuery.Delete': 'PreparedQuery.Apply',
+  'PreparedQuery.Update': 'PreparedQuery.Apply',
+  'Session.Create': 'Session.Apply',
+  'Session.Destroy': 'Session.Apply',
+};
 
 /** Measures every call of `server` in `rpc.server.call`, while an operator has asked for that metric. */
 export function withCallTimes(server: ServerRpc, datacenter: string, deps: CallTimesDeps): ServerRpc {
@@ -27,7 +53,7 @@ export function withCallTimes(server: ServerRpc, datacenter: string, deps: CallT
       return server.call(method, request, options).then(
         (reply) => {
           measure(call, false, clock.monotonic() - startMs);
-          return chargeKeptAnswers(reply, { clock, onSent: (answers, tookMs) => measure(call, false, tookMs, answers) });
+          return withCacheHitHooks(reply, { clock, onSent: (answers, tookMs) => measure(call, false, tookMs, answers) });
         },
         (error: unknown) => {
           measure(call, true, clock.monotonic() - startMs);
@@ -36,12 +62,6 @@ export function withCallTimes(server: ServerRpc, datacenter: string, deps: CallT
       );
     },
   };
-}
-
-interface Call {
-  readonly method: RpcMethod;
-  readonly datacenter: string | undefined;
-  readonly query: QueryOptions | undefined;
 }
 
 function labelsOf({ method, datacenter, query }: Call, isErrored: boolean, own: string, deps: CallTimesDeps): MetricLabels {
@@ -59,4 +79,9 @@ function labelsOf({ method, datacenter, query }: Call, isErrored: boolean, own: 
     target_datacenter: isKnown ? target : 'unknown',
     locality: target === own ? 'local' : 'forwarded',
   };
+}
+
+/** The name of a method in the labels of metrics: that of Consul's method for the same job, by which dashboards select. */
+export function consulNameOf(method: RpcMethod): string {
+  return RENAMED[method] ?? method;
 }

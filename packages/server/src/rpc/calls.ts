@@ -3,6 +3,7 @@ import type { RequestLimits, ServerRpc } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
 import { withPrimaryTokenReads } from '../acl/token-reads.ts';
 import { createVerifiers } from '../auth-methods/verifiers.ts';
+import { DEFAULT_CONSENSUS_CONFIG, type RaftConsensusConfig } from '../consensus/config.ts';
 import { DatacenterCalls } from '../forward/datacenters.ts';
 import { Forwarder, type RemoteCalls } from '../forward/forwarder.ts';
 import { withCallTimes } from './call-times.ts';
@@ -14,11 +15,9 @@ import { ReadIndex } from './read-index.ts';
 import { NO_REQUEST_LIMITS, RequestLimiter } from './request-limiter.ts';
 import type { TokenResolver } from './tokens.ts';
 
-export interface CallsConfig {
+export interface CallsConfig extends RaftConsensusConfig {
   /** The name of this server's datacenter. Default: `dc1`. */
   readonly datacenter: string;
-  /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
-  readonly nodeId: string;
   /** The time in ms for which a call waits for a leader (`rpc_hold_timeout`). Default: 7,000. */
   readonly rpcHoldMs: number;
   /** The time in ms for which a blocking query waits when it names no time (`default_query_time`). Default: 300,000. */
@@ -28,9 +27,9 @@ export interface CallsConfig {
   /** The shortest TTL in ms that a session may have (`session_ttl_min`). Default: 10,000. */
   readonly sessionTtlMinMs: number;
   /** The DNS domain, from which the default host names of ingress gateways are formed. Default: `consul.`. */
-  readonly domain?: string;
+  readonly domain: string;
   /** A second DNS domain for the same purpose. Default: empty, for none. */
-  readonly altDomain?: string;
+  readonly altDomain: string;
   /** The verdict for connections without a matching intention. Default: `allow`. */
   readonly defaultIntentionPolicy: 'allow' | 'deny';
   /**
@@ -38,12 +37,28 @@ export interface CallsConfig {
    */
   readonly autoEncryptAllowTls: boolean;
   /** How the intro tokens of client agents are checked (`auto_config.authorization`). Default: null, which refuses them all. */
-  readonly autoConfigAuthorization?: AutoConfigAuthorization | null;
+  readonly autoConfigAuthorization: AutoConfigAuthorization | null;
   /** The settings of the ACL system. Default: null, which disables ACLs. */
-  readonly acl?: ServerAclConfig | null;
+  readonly acl: ServerAclConfig | null;
   /** The rates at which this server takes reads and writes (`limits.request_limits`). Default: no limits. */
-  readonly requestLimits?: RequestLimits;
+  readonly requestLimits: RequestLimits;
 }
+
+export const DEFAULT_CALLS_CONFIG: CallsConfig = {
+  ...DEFAULT_CONSENSUS_CONFIG,
+  datacenter: 'dc1',
+  rpcHoldMs: 7000,
+  defaultQueryTimeMs: 300_000,
+  maxQueryTimeMs: 600_000,
+  sessionTtlMinMs: 10_000,
+  domain: 'consul.',
+  altDomain: '',
+  defaultIntentionPolicy: 'allow',
+  autoEncryptAllowTls: false,
+  autoConfigAuthorization: null,
+  acl: null,
+  requestLimits: NO_REQUEST_LIMITS,
+};
 
 type FromConfig =
   | 'aclConfig'
@@ -64,7 +79,7 @@ export interface CallsDeps extends Omit<EndpointServices, FromConfig> {
   /** Calls to servers of this datacenter. */
   readonly remote: RemoteCalls;
   /** The addresses of the other living servers. */
-  readonly otherAddresses?: () => readonly string[];
+  readonly otherAddresses: () => readonly string[];
   readonly toDatacenter: (datacenter: string) => RemoteCalls;
   /** The TLS settings that agents with certificates from `auto_encrypt` get; undefined without TLS. */
   readonly admission: { readonly caPems: readonly string[]; readonly verifiesServerHostname: boolean } | undefined;
@@ -134,7 +149,7 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   const readsAsFollower = dispatcher.readsAsFollower.bind(dispatcher);
   const routed = new Forwarder({ datacenter, nodeId, ...retryLimits }, { ...deps, logger, local, readsAsFollower, remote, datacenters });
   const forwarder = config.acl ? withPrimaryTokenReads(routed, config.acl, datacenter) : routed;
-  const limiter = new RequestLimiter(config.requestLimits ?? NO_REQUEST_LIMITS, { ...deps, logger: deps.logger.named('rpc-rate-limit') });
+  const limiter = new RequestLimiter(config.requestLimits, { ...deps, logger: deps.logger.named('rpc-rate-limit') });
   const entryTo = (server: ServerRpc): ServerRpc => limiter.guard(withCallTimes(server, datacenter, deps));
   const validate = async (): Promise<void> => introTokens?.validate();
   return { dispatcher, forwarder, limiter, readIndex, validate, forServers: entryTo(local), forAgents: entryTo(forwarder) };

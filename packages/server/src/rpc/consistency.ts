@@ -1,8 +1,7 @@
 import type { Clock, Metrics, Random } from '@lictor/base';
 import { LictorError, type QueryOptions, type WaitLimits, waitTimeMs } from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
-import { hasNewestState, isRecentEnough } from '../consensus/staleness.ts';
-import type { Consensus } from '../consensus/types.ts';
+import { type Consensus, hasNewestState, isRecentEnough } from '../consensus/types.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
 import type { ReadIndex } from './read-index.ts';
@@ -90,7 +89,7 @@ export class ConsistencyGate {
   #checkAge({ maxStaleMs }: QueryOptions): void {
     const { consensus } = this.#deps;
     if (isRecentEnough(consensus, maxStaleMs)) return;
-    if (consensus.isOutdated === true) throw logFailed(consensus.logFault);
+    if (consensus.isOutdated) throw logFailed(consensus.logFault);
     throw new LictorError('unavailable', `state is ${consensus.lastContactMs} ms old, more than the ${maxStaleMs} ms asked for`);
   }
 }

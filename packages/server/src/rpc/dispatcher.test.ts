@@ -68,7 +68,7 @@ describe('shared answers', () => {
   it('never reach a caller with other permissions', async () => {
     const byToken = new Map(['a', 'b'].map((token) => [token, authorizerOf(token)]));
     const resolveToken = (token: Secret): Authorizer => byToken.get(token.reveal()) ?? authorizerOf('');
-    const server = await start({}, { resolveToken });
+    const server = await start({}, { tokens: { resolve: resolveToken } });
     for (const key of ['a1', 'b1']) await put(server, key);
     const list = async (token: string, minIndex = 0): Promise<unknown> => {
       const reply = await server.port.call('KVS.List', { prefix: '' }, { token: new Secret(token), query: { minIndex } });
@@ -83,7 +83,7 @@ describe('shared answers', () => {
   });
 
   it('are denied with Consul’s message without read permission', async () => {
-    const server = await start({}, { resolveToken: () => authorizerOf('x') });
+    const server = await start({}, { tokens: { resolve: () => authorizerOf('x') } });
     await expect(server.port.call('KVS.Get', { key: 'a' })).rejects.toMatchObject({
       code: 'permission-denied',
       message: `Permission denied: token with AccessorID 'x' lacks permission 'key:read' on "a"`,
@@ -139,7 +139,7 @@ describe('errors of RPC calls', () => {
     const resolveToken = (): never => {
       throw new TypeError('a bug');
     };
-    const server = await start({}, { resolveToken });
+    const server = await start({}, { tokens: { resolve: resolveToken } });
     await expect(server.port.call('KVS.Get', { key: 'a' })).rejects.toEqual(new LictorError('internal', 'a bug'));
     const logged = server.logger.lines.filter((line) => line.message === 'RPC failed').map((line): LogFields => line.fields);
     expect(logged).toMatchObject([{ method: 'KVS.Get' }]);

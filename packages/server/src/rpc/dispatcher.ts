@@ -7,6 +7,7 @@ import {
   NO_TOKEN,
   type QueryOptions,
   type ReadReply,
+  rejected,
   type RpcMethod,
   type RpcReply,
   type RpcRequest,
@@ -16,14 +17,12 @@ import {
   type WaitLimits,
 } from '@lictor/protocol/internal';
 import { logFailed, noLeader } from '../consensus/errors.ts';
-import type { Applied, Consensus } from '../consensus/types.ts';
+import type { Applied } from '../consensus/types.ts';
 import { hasFeature } from '../fsm/features.ts';
-import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
-import { ConsistencyGate } from './consistency.ts';
+import { ConsistencyGate, type ConsistencyGateDeps } from './consistency.ts';
 import { LagWatch } from './lag-watch.ts';
 import { type AsyncRead, collectMethods, enforceAclRule, type Method, requireWellFormed, type Write } from './method.ts';
-import type { ReadIndex } from './read-index.ts';
 import { type ReadCall, replyOf, StateReads } from './state-reads.ts';
 import { resolveAuthorizer, type TokenResolver } from './tokens.ts';
 import type { AsyncReadContext, EndpointTable } from './types.ts';
@@ -33,16 +32,9 @@ export interface DispatcherConfig extends WaitLimits {
   readonly hasAcls?: boolean;
 }
 
-export interface DispatcherDeps {
-  readonly clock: Clock;
-  readonly random: Random;
+export interface DispatcherDeps extends ConsistencyGateDeps {
   readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly store: StateStore;
-  readonly consensus: Consensus;
   readonly tokens: TokenResolver;
-  /** Default: only the leader answers default reads. */
-  readonly readIndex?: ReadIndex | undefined;
 }
 
 const NO_OPTIONS: CallOptions = {};
@@ -69,7 +61,7 @@ export class Dispatcher implements ServerRpc {
     this.#stateReads = new StateReads(config.datacenter, { ...deps, gate: this.#stateGate });
     this.#lagWatch = new LagWatch(deps, () => this.#stateReads.interruptUnlessStale(noLeader()));
     deps.consensus.onLeaderChange(() => {
-      if (deps.consensus.isOutdated !== true) return;
+      if (!deps.consensus.isOutdated) return;
       // Blocked queries would wait for changes that no longer arrive.
       const error = logFailed(deps.consensus.logFault);
       this.#stateReads.interrupt(error);
@@ -109,7 +101,7 @@ export class Dispatcher implements ServerRpc {
     if (method === undefined) throw new UnknownMethodError(name);
     requireWellFormed(method, request);
     const { consensus } = this.#deps;
-    if (consensus.isOutdated === true && method.rules.runsOn !== 'any-server') throw logFailed(consensus.logFault);
+    if (consensus.isOutdated && method.rules.runsOn !== 'any-server') throw logFailed(consensus.logFault);
     // Methods that are open to every caller do not look at the token, which need not exist.
     const caller = method.rules.acl.kind === 'open' ? undefined : token;
     const { endpoint } = method;
@@ -196,7 +188,7 @@ export class Dispatcher implements ServerRpc {
     try {
       if (!this.#deps.consensus.mayAnswerReads) await this.#gate.confirmLeadership();
       if (needsAcls(method.name) && !hasFeature(store.plainReader(), 'acls')) {
-        throw new LictorError('rejected', 'ACLs can be written once all servers run a version that has them');
+        throw rejected('ACLs can be written once all servers run a version that has them');
       }
       const preparing = token === undefined ? undefined : tokens.prepare?.(token, options.signal);
       if (preparing !== undefined) {

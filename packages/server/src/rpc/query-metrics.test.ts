@@ -21,7 +21,7 @@ function setUp() {
 }
 
 describe('the metrics of queries for services', () => {
-  it('count each use of a kept answer, and every spelling of a name in one series', async () => {
+  it('count each use of a cached response, and every spelling of a name in one series', async () => {
     const { counts, server } = setUp();
     const { validity } = await server.call('Health.ServiceNodes', { service: 'web', tags: ['v2', 'blue'] });
     validity?.holds(false, 5);

@@ -1,6 +1,6 @@
 import type { Clock, MetricLabels, Metrics } from '@lictor/base';
 import type { RpcMethod, ServerRpc, ServiceQuery } from '@lictor/protocol/internal';
-import { chargeKeptAnswers } from './kept-answer-charge.ts';
+import { withCacheHitHooks } from './cache-hit-hooks.ts';
 
 export interface QueryMetricsDeps {
   readonly clock: Clock;
@@ -28,7 +28,7 @@ export function withQueryMetrics(server: ServerRpc, { clock, metrics }: QueryMet
       for (const { name, labels } of series) metrics.incrCounter(name, answers, labels);
     };
     onSent(1);
-    return chargeKeptAnswers(reply, { onSent });
+    return withCacheHitHooks(reply, { onSent });
   };
   return {
     call: (method, request, options) => {

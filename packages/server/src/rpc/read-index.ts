@@ -2,8 +2,7 @@ import type { Clock, Metrics } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
 import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { noLeader } from '../consensus/errors.ts';
-import { hasNewestState } from '../consensus/staleness.ts';
-import type { Consensus } from '../consensus/types.ts';
+import { type Consensus, hasNewestState } from '../consensus/types.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { StateStore } from '../state/store.ts';
 import { AppliedIndexWaits } from './applied-index.ts';
@@ -25,12 +24,12 @@ export interface ReadIndexDeps {
 const METHOD = 'Raft.ReadIndex';
 /** How long reads wait for this server to apply what the leader has applied. */
 const APPLY_MS = 500;
-/** Thousands of reads share an inquiry when proxies reconnect, so they go on in groups, between which the event loop can turn. */
+/** Thousands of reads share a request when proxies reconnect, so they go on in groups, between which the event loop can turn. */
 const READS_PER_GROUP = 32;
 
 /**
  * Lets a follower answer default reads from its own state (Ongaro's thesis, section 6.4). It asks the leader for its applied index, and waits
- * until it has applied that too. All reads that arrive during one inquiry share the next, so the leader's work does not grow with them.
+ * until it has applied that too. All reads that arrive during one request share the next, so the leader's work does not grow with them.
  */
 export class ReadIndex {
   readonly #config: ReadIndexConfig;
@@ -40,7 +39,7 @@ export class ReadIndex {
   #leaderChanged = new AbortController();
   #running: Promise<unknown> = Promise.resolve();
   #next: Promise<void> | undefined;
-  /** The number of reads that wait for the next inquiry. */
+  /** The number of reads that wait for the next request. */
   #waiting = 0;
   /** The term of a leader that does not tell its index, because it runs an earlier release or has other settings. */
   #refusedTerm = -1;
@@ -62,13 +61,13 @@ export class ReadIndex {
   get isUsable(): boolean {
     const { consensus, store } = this.#deps;
     if (consensus.leaderAddress === '' || consensus.leaderId === this.#config.nodeId || consensus.term === this.#refusedTerm) return false;
-    return consensus.isOutdated !== true && consensus.isCatchingUp !== true && store.appliedIndex >= this.#missedIndex;
+    return !consensus.isOutdated && !consensus.isCatchingUp && store.appliedIndex >= this.#missedIndex;
   }
 
   /** Resolves when this server has applied all writes that were acknowledged before the call. @throws LictorError `no-leader` */
   wait(): Promise<void> {
     if (this.#waiting++ % READS_PER_GROUP === 0) this.#next = this.#next?.then(() => this.#groups.turn());
-    // An inquiry that is under way may have reached the leader before such a write.
+    // A request that is under way may have reached the leader before such a write.
     return (this.#next ??= this.#running.then(async () => {
       this.#waiting = 0;
       this.#next = undefined;
@@ -78,7 +77,7 @@ export class ReadIndex {
     }));
   }
 
-  /** Answers the inquiry of a follower. Returns undefined for any other method. */
+  /** Answers the request of a follower. Returns undefined for any other method. */
   answer(method: string, settings: unknown): Promise<number> | undefined {
     if (method !== METHOD) return undefined;
     const { consensus, store } = this.#deps;

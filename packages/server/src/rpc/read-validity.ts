@@ -7,8 +7,8 @@ import type { Dependencies } from '../state/types.ts';
 import type { ConsistencyGate } from './consistency.ts';
 import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver } from './tokens.ts';
 
-/** What an answer rests on. */
-export interface AnswerBasis {
+/** What an answer depends on. */
+export interface ValidityInputs {
   readonly dependencies: Dependencies;
   /** Undefined for methods that are open to every caller. */
   readonly token: Secret | undefined;
@@ -37,7 +37,7 @@ export class ReadValidity implements Validity {
   readonly #query: QueryOptions;
   readonly #knownLeader: boolean;
 
-  constructor({ dependencies, token, query, knownLeader }: AnswerBasis, deps: ReadValidityDeps) {
+  constructor({ dependencies, token, query, knownLeader }: ValidityInputs, deps: ReadValidityDeps) {
     this.#deps = deps;
     this.#stamp = deps.store.changeClock.stamp(dependencies);
     this.#token = token;
@@ -76,7 +76,7 @@ export class ReadValidity implements Validity {
     const { consensus, metrics, store } = this.#deps;
     if (!store.changeClock.isCurrent(this.#stamp)) return false;
     // A follower that is catching up forwards its stale reads.
-    if (consensus.isCatchingUp === true) return false;
+    if (consensus.isCatchingUp) return false;
     if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
     if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
     if (isCounted) metrics.incrCounter('rpc.query');

@@ -48,11 +48,11 @@ describe('the request limits', () => {
     expect(await outcome('ACL.ResolveToken')).toBe('ok');
   });
 
-  it('are charged for each request that gets a kept answer, even one from before the limit', async () => {
+  it('are charged for each request that gets a cached response, even one from before the limit', async () => {
     const server = await createTestServer();
     onTestFinished(() => server.stop());
     const { validity } = await server.port.call('Catalog.ListNodes', {}, { wantsValidity: true });
-    server.setRequestLimits?.({ mode: 'enforcing', readRate: 1, writeRate: -1 });
+    server.setRequestLimits({ mode: 'enforcing', readRate: 1, writeRate: -1 });
     expect([validity?.holds(false, 8), validity?.holds(false, 3)]).toEqual([true, false]);
     expect([validity?.holds(), await validity?.confirm?.()]).toEqual([true, true]);
     expect([validity?.holds(), await validity?.confirm?.()]).toEqual([false, false]);
@@ -63,7 +63,7 @@ describe('the request limits', () => {
     onTestFinished(() => cluster.stopAll());
     for (const name of ['a', 'b', 'c']) await cluster.add(name);
     const follower = await cluster.follower();
-    (await cluster.leader()).server.setRequestLimits?.(NOTHING);
+    (await cluster.leader()).server.setRequestLimits(NOTHING);
     await expect(follower.server.port.call('KVS.Get', { key: 'k' }, { query: { consistency: 'consistent' } })).rejects.toMatchObject({
       httpStatus: 429,
     });

@@ -1,8 +1,8 @@
 import { type Clock, type Logger, type Metrics, TokenBucket } from '@lictor/base';
 import { type RequestLimits, retryElsewhere, retryLater, type RpcMethod, rulesOf, type ServerRpc } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
-import { consulNameOf } from './consul-names.ts';
-import { chargeKeptAnswers } from './kept-answer-charge.ts';
+import { consulNameOf } from './call-times.ts';
+import { withCacheHitHooks } from './cache-hit-hooks.ts';
 
 export interface RequestLimiterDeps {
   readonly clock: Clock;
@@ -71,15 +71,15 @@ export class RequestLimiter {
           return Promise.reject(operation === 'write' && this.#deps.consensus.isLeader ? retryLater() : retryElsewhere());
         }
         const answer = server.call(method, request, options);
-        return options?.wantsValidity === true ? answer.then((reply) => this.#chargeKept(method, reply)) : answer;
+        return options?.wantsValidity === true ? answer.then((reply) => this.#limitCacheHits(method, reply)) : answer;
       },
     };
   }
 
-  /** Kept answers are charged also while there is no limit, because they outlive a change of the limits. */
-  #chargeKept<Reply extends object>(method: RpcMethod, reply: Reply): Reply {
+  /** Cached responses are charged also while there is no limit, because they outlive a change of the limits. */
+  #limitCacheHits<Reply extends object>(method: RpcMethod, reply: Reply): Reply {
     if (EXEMPT.has(method)) return reply;
-    return chargeKeptAnswers(reply, {
+    return withCacheHitHooks(reply, {
       hasRoomFor: (answers) =>
         this.#limits.mode !== 'enforcing' || (this.#buckets.read?.available(this.#deps.clock.monotonic()) ?? Infinity) >= answers,
       onSent: (answers) => {

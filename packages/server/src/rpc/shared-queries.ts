@@ -1,6 +1,6 @@
 import type { Clock } from '@lictor/base';
 import { turnBudgetOf } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol/internal';
+import { cancelled, LictorError } from '@lictor/protocol/internal';
 import type { Waiter } from '../state/notifier.ts';
 import type { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
@@ -417,7 +417,3 @@ export class SharedQueries {
 }
 
 const UNEVALUATED: Evaluation = { index: 0, value: undefined, resultsFilteredByAcls: false };
-
-export function cancelled(): LictorError {
-  return new LictorError('cancelled', 'request cancelled');
-}

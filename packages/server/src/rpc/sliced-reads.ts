@@ -1,11 +1,10 @@
 import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { LictorError } from '@lictor/protocol/internal';
+import { cancelled, LictorError } from '@lictor/protocol/internal';
 import type { ReadContext } from '../queries/acl.ts';
 import { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
 import type { StateReader, Table } from '../state/types.ts';
-import { cancelled } from './shared-queries.ts';
 
 /** The number of queries that may wait. Each of them keeps a snapshot of the state in memory. */
 const MAX_WAITING_QUERIES = 256;

@@ -1,26 +1,19 @@
-import { canonicalJson, type Clock, type Metrics, sameValue } from '@lictor/base';
+import { canonicalJson, type Clock, sameValue } from '@lictor/base';
 import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { ANONYMOUS_SECRET_ID, LictorError, type QueryOptions, type ReadReply, type Secret } from '@lictor/protocol/internal';
 import type { Consensus } from '../consensus/types.ts';
-import type { StateStore } from '../state/store.ts';
 import type { StateReader } from '../state/types.ts';
 import { sharedAuthorizer } from './catalog-reader.ts';
-import type { ConsistencyGate } from './consistency.ts';
 import { enforceAclRule, type Method, type Read } from './method.ts';
-import { ReadValidity } from './read-validity.ts';
+import { ReadValidity, type ReadValidityDeps } from './read-validity.ts';
 import { type Evaluate, type Evaluation, SharedQueries, type SharedQuery } from './shared-queries.ts';
 import { DeferredAnswer } from './sliced-reads.ts';
 import { StateSubscription, type SubscriptionSource } from './state-subscription.ts';
-import { type IndexedAuthorizer, resolveAuthorizer, type TokenResolver, TokenWatches } from './tokens.ts';
+import { type IndexedAuthorizer, resolveAuthorizer, TokenWatches } from './tokens.ts';
 import type { ReadContext } from './types.ts';
 
-export interface StateReadsDeps {
+export interface StateReadsDeps extends ReadValidityDeps {
   readonly clock: Clock;
-  readonly metrics: Metrics;
-  readonly store: StateStore;
-  readonly consensus: Consensus;
-  readonly tokens: TokenResolver;
-  readonly gate: ConsistencyGate;
 }
 
 /** One call of a read. */
@@ -230,8 +223,7 @@ export class StateReads {
     return (reader, last) => {
       this.#deps.metrics.incrCounter('rpc.query_evaluated');
       const { index, value, resultsFilteredByAcls } = evaluate({ method, read, request }, reader, authorizer, this.#datacenter);
-      // Every chain depends on proxy-defaults, and few change with it. One that stays the same object wakes no proxy.
-      const isUnchanged = method.name === 'DiscoveryChain.Get' && sameValue(value, last?.value);
+      const isUnchanged = method.rules.reusesEqualValue === true && sameValue(value, last?.value);
       return { index, value: isUnchanged ? last?.value : value, resultsFilteredByAcls, dependencies: reader.dependencies() };
     };
   }

@@ -319,10 +319,10 @@ describe('a transaction', () => {
   });
 });
 
-describe('the former option `resolveToken`', () => {
-  it('still decides by the token alone, also with a new object for each call', async () => {
+describe('a resolver that does not read the state', () => {
+  it('decides by the token alone, also with a new object for each call', async () => {
     const resolveToken = (token: Secret): TokenAuthorizer => createAuthorizer(token.reveal(), token.reveal(), new Map());
-    const server = await createTestServer({}, { resolveToken });
+    const server = await createTestServer({}, { tokens: { resolve: resolveToken } });
     servers.push(server);
     await put(server, 'app/a');
     const blocked = list(server, 'app/', { minIndex: server.consensus.appliedIndex });

@@ -1,15 +1,13 @@
 import * as grpc from '@grpc/grpc-js';
-import { type Backoff, backoffMs } from '@lictor/base';
+import { type Backoff, backoffMs, type Metrics } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
-import { type CallOptions, LictorError } from '@lictor/protocol/internal';
+import { type CallOptions, cancelled, LictorError } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
 import { PartialValueBudget } from './assembler.ts';
-import { countCall, countConnection } from './client-metrics.ts';
 import { ServerConnection } from './connection.ts';
 import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
-import { CALLS } from './protocol.ts';
+import { CALLS, type ServerRpcDeps } from './protocol.ts';
 import { SlicedCodec } from './sliced-codec.ts';
-import type { ServerRpcDeps } from './types.ts';
 
 export interface ServerRpcClientOptions {
   /** The gRPC method to call: `CALLS` when absent. */
@@ -34,6 +32,10 @@ const RECONNECT: Backoff = { firstMs: 50, maxMs: 1_000 };
 /** The number of addresses from which those without a connection are forgotten, so that former servers do not pile up. */
 const MAX_ROUTES = 1_024;
 
+const LABELS = { server_type: 'internal' };
+/** An agent has a client for each kind of call and each datacenter, and the gauge covers them all. */
+const openConnections = new WeakMap<Metrics, number>();
+
 /** Calls other servers over streams that are opened on demand and closed when idle. An address has more than one only while that is full. */
 export class ServerRpcClient {
   readonly #options: ServerRpcClientOptions;
@@ -57,7 +59,7 @@ export class ServerRpcClient {
    * connection was lost after it was sent; `cancelled` when the signal aborts
    */
   async call(address: string, method: string, request: unknown, options: CallOptions): Promise<unknown> {
-    if (options.signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+    if (options.signal?.aborted === true) throw cancelled();
     countCall(this.#deps.metrics);
     try {
       return await this.#connection(address, options).call(method, request, options);
@@ -141,4 +143,20 @@ export class ServerRpcClient {
     else if (route.failures === 1) logger.warn('cannot connect to a server', fields);
     else logger.debug('still cannot connect to a server', fields);
   }
+}
+
+function countCall(metrics: Metrics): void {
+  metrics.incrCounter('grpc.client.request.count', 1, LABELS);
+}
+
+/** Counts a connection that a server has accepted. @returns the function to call when it has ended */
+function countConnection(metrics: Metrics): () => void {
+  const change = (by: number): void => {
+    const count = (openConnections.get(metrics) ?? 0) + by;
+    openConnections.set(metrics, count);
+    metrics.setGauge('grpc.client.connections', count, LABELS);
+  };
+  metrics.incrCounter('grpc.client.connection.count', 1, LABELS);
+  change(1);
+  return () => change(-1);
 }

@@ -1,4 +1,12 @@
-import { LictorError, METHOD_KINDS, Secret } from '@lictor/protocol/internal';
+import {
+  LictorError,
+  METHODS,
+  RetryElsewhereError,
+  RetryLaterError,
+  Secret,
+  TokenMissingError,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
@@ -46,7 +54,7 @@ describe('the codec of calls', () => {
     );
   });
 
-  it.each(Object.keys(METHOD_KINDS))('carries calls of %s', (method) => {
+  it.each(Object.keys(METHODS))('carries calls of %s', (method) => {
     const body = bytesOf(encodeRequest(method, {}, {}));
     expect([decodeRequest(body).method, methodOf(body)]).toEqual([method, method]);
   });
@@ -132,3 +140,16 @@ function mutated(): fc.Arbitrary<Uint8Array> {
     return bytes;
   });
 }
+
+describe('an error that callers tell from others', () => {
+  it.each([new RetryElsewhereError(), new RetryLaterError(), new TokenMissingError(), new UnknownMethodError('A.B')])(
+    'gets its class from the code and text that every release sends: $message',
+    (error) => {
+      expect(decodeError(encodeValue([error.code, error.message]))).toBeInstanceOf(error.constructor);
+    },
+  );
+
+  it('is raised without a call for a name that no method can have', () => {
+    expect(() => encodeRequest('A'.repeat(64), {}, {})).toThrow(UnknownMethodError);
+  });
+});

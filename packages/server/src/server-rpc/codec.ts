@@ -5,7 +5,10 @@ import {
   type ErrorCode,
   LictorError,
   type QueryOptions,
+  RetryElsewhereError,
+  RetryLaterError,
   Secret,
+  TokenMissingError,
   UnknownMethodError,
 } from '@lictor/protocol/internal';
 import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
@@ -105,7 +108,9 @@ export function encodeError({ code, message }: LictorError): Uint8Array {
 export function decodeError(body: Uint8Array): LictorError {
   const [code, message] = toList(decodeValue(body), 2);
   if (typeof code !== 'string' || typeof message !== 'string') throw invalidFrame('an error without a code');
-  // Released peers send and accept exactly a code and a text, so the text has to identify this error on the wire.
+  // Released peers send and accept exactly a code and a text, so the text has to identify these errors on the wire.
+  const Known = [RetryElsewhereError, RetryLaterError, TokenMissingError].find(({ MESSAGE }) => message === MESSAGE);
+  if (Known !== undefined) return new Known();
   if (message.startsWith(UnknownMethodError.PREFIX)) return new UnknownMethodError(message.slice(UnknownMethodError.PREFIX.length));
   // A newer peer may know codes that this one does not.
   return new LictorError(isCode(code) ? code : 'internal', message);

@@ -3,8 +3,7 @@ import type { ConnectionInjector } from '@grpc/grpc-js';
 import { joinHostPort } from '@lictor/base';
 import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
-import { ENROLL_PREFACE } from './protocol.ts';
-import type { ServerRpcDeps } from './types.ts';
+import { ENROLL_PREFACE, type ServerRpcDeps } from './protocol.ts';
 
 export type ConnectionReceiver = Pick<ConnectionInjector, 'injectConnection'>;
 

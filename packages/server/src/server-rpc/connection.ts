@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import type { Timer } from '@lictor/base';
-import { type CallOptions, LictorError } from '@lictor/protocol/internal';
+import { type CallOptions, cancelled, LictorError } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { decodeError, decodeValue, encodeRequest } from './codec.ts';
@@ -9,6 +9,7 @@ import {
   KIND,
   LAST_CALL_METADATA,
   NEXT_CHANGES,
+  type ServerRpcDeps,
   SUBSCRIBED,
   type SubscriptionChange,
   TRANSFER_METHODS,
@@ -18,7 +19,6 @@ import { decodeFrame, type FrameRecord, invalidFrame, MAX_CALL_ID } from './reco
 import { RemoteSubscriptions } from './remote-subscriptions.ts';
 import { type Outgoing, RecordSender } from './sender.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
-import type { ServerRpcDeps } from './types.ts';
 
 export interface ServerConnectionOptions {
   readonly address: string;
@@ -142,7 +142,7 @@ export class ServerConnection {
 
   /** Makes a call that has a meaning only on this stream. */
   async #callWhileOpen(method: string, request: unknown, signal: AbortSignal | undefined): Promise<unknown> {
-    if (signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+    if (signal?.aborted === true) throw cancelled();
     if (this.#isEnded) throw new LictorError('unavailable', 'rpc error making call: the connection was closed');
     return this.call(method, request, signal === undefined ? {} : { signal });
   }
@@ -250,7 +250,7 @@ export class ServerConnection {
 
   #abort(id: number): void {
     const pending = this.#pending.get(id);
-    if (pending !== undefined) this.#cancel(id, pending, new LictorError('cancelled', 'request cancelled'));
+    if (pending !== undefined) this.#cancel(id, pending, cancelled());
   }
 
   #cancel(id: number, pending: PendingCall, error: LictorError): void {

@@ -7,10 +7,9 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { ServerRpcClient } from './client.ts';
 import { MAX_FRAME_BYTES, PART_BYTES, SLICED_BYTES } from './limits.ts';
 import { RpcListener } from './listener.ts';
-import { CALLS, KIND, LAST_CALL_METADATA } from './protocol.ts';
+import { CALLS, KIND, LAST_CALL_METADATA, type ServerRpcHandler } from './protocol.ts';
 import { encodeFrame, type FrameRecord, type Part } from './record.ts';
 import { counters, type Peers, QUIET, startPeers } from './testing/peers.ts';
-import type { ServerRpcHandler } from './types.ts';
 
 const started: { readonly stop: () => Promise<void> }[] = [];
 afterEach(async () => {

@@ -2,8 +2,7 @@ import * as grpc from '@grpc/grpc-js';
 import { lazyValue } from '@lictor/base';
 import { GRPC_SERVER_OPTIONS } from '@lictor/raft/internal';
 import { ConnectionMux, type ConnectionReceiver } from './connection-mux.ts';
-import { LazyServer } from './lazy-server.ts';
-import type { ServerRpcDeps } from './types.ts';
+import type { ServerRpcDeps } from './protocol.ts';
 
 export interface RpcListenerOptions {
   readonly host: string;
@@ -30,6 +29,8 @@ const MAX_CONNECTIONS_PER_CLIENT = 100;
 /** The number of streams on one connection. Another server uses a handful, for Raft, heartbeats and calls. */
 export const MAX_STREAMS = 128;
 const MAX_ENROLL_STREAMS = 2;
+
+type Service = Parameters<grpc.Server['addService']>;
 
 /** The RPC port, with one gRPC server for Raft, heartbeats and calls. Services are added before `start`. */
 export class RpcListener {
@@ -87,4 +88,31 @@ export class RpcListener {
 function plainReceiver(server: LazyServer): ConnectionReceiver {
   const injector = lazyValue(() => server.open().createConnectionInjector(grpc.ServerCredentials.createInsecure()));
   return { injectConnection: (socket) => injector().injectConnection(socket) };
+}
+
+/** A gRPC server that is created when it is first needed. The bundle loads grpc-js only then, which saves a lone server 5 MiB. */
+class LazyServer {
+  readonly #options: grpc.ServerOptions;
+  readonly #services: Service[] = [];
+  #server: grpc.Server | undefined;
+
+  constructor(options: grpc.ServerOptions) {
+    this.#options = options;
+  }
+
+  /** The server, or undefined while nothing has needed it. */
+  get opened(): grpc.Server | undefined {
+    return this.#server;
+  }
+
+  addService(...service: Service): void {
+    if (this.#server === undefined) this.#services.push(service);
+    else this.#server.addService(...service);
+  }
+
+  open(): grpc.Server {
+    this.#server ??= new grpc.Server(this.#options);
+    for (const service of this.#services.splice(0)) this.#server.addService(...service);
+    return this.#server;
+  }
 }

@@ -1,5 +1,6 @@
 import type { MethodDefinition, ServerDuplexStream } from '@grpc/grpc-js';
-import type { QueryMeta } from '@lictor/protocol/internal';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { CallOptions, QueryMeta } from '@lictor/protocol/internal';
 import type { ListEdits } from './list-edits.ts';
 
 const same = (bytes: Buffer): Buffer => bytes;
@@ -69,3 +70,25 @@ export type Kind = (typeof KIND)[keyof typeof KIND];
 
 /** The callee's end of a stream. */
 export type ServerRpcStream = ServerDuplexStream<Buffer, Buffer>;
+
+export interface ServerRpcDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** The source of jitter for the pauses before a reconnect. Default: the operating system's. */
+  readonly random?: Random;
+}
+
+export interface ServerRpcCall {
+  readonly method: string;
+  /** The request, decoded but not validated. */
+  readonly request: unknown;
+  /** The signal aborts when the caller cancels the call or disconnects. */
+  readonly options: CallOptions;
+}
+
+/**
+ * Carries out a call and resolves with the whole reply.
+ * @throws LictorError The caller gets it with the same code and message.
+ */
+export type ServerRpcHandler = (call: ServerRpcCall) => Promise<unknown>;

@@ -1,4 +1,4 @@
-import { LictorError, type ReadReply, type Subscriber, type Subscription } from '@lictor/protocol/internal';
+import { cancelled, LictorError, type ReadReply, type Subscriber, type Subscription } from '@lictor/protocol/internal';
 import { applyEdits } from './list-edits.ts';
 import type { SubscriptionChange } from './protocol.ts';
 import { invalidFrame } from './record.ts';
@@ -58,7 +58,7 @@ export class RemoteSubscriptions {
     const { promise, resolve, reject } = Promise.withResolvers<ReadReply<unknown>>();
     const onAbort = (): void => {
       updates.cancel();
-      reject(new LictorError('cancelled', 'request cancelled'));
+      reject(cancelled());
     };
     signal?.addEventListener('abort', onAbort);
     updates.follow({

@@ -1,16 +1,25 @@
 import { Metadata, status } from '@grpc/grpc-js';
-import { LictorError, type ReadReply, rulesOf } from '@lictor/protocol/internal';
+import { cancelled, LictorError, type ReadReply, rulesOf } from '@lictor/protocol/internal';
 import { Assembler, type PartialValueBudget } from './assembler.ts';
 import type { Body } from './body.ts';
 import { type DecodedRequest, decodeRequest, encodeError, encodeValue, methodOf, toRequest } from './codec.ts';
 import { needsSteps } from './encode-steps.ts';
 import { BULK_METHODS, MAX_SUBSCRIPTIONS, type ServerRpcLimits, SLICED_BYTES } from './limits.ts';
-import { KIND, LAST_CALL_METADATA, NEXT_CHANGES, type ServerRpcStream, SUBSCRIBED, TRANSFER_METHODS, TRANSFER_PART } from './protocol.ts';
+import {
+  KIND,
+  LAST_CALL_METADATA,
+  NEXT_CHANGES,
+  type ServerRpcCall,
+  type ServerRpcDeps,
+  type ServerRpcStream,
+  SUBSCRIBED,
+  TRANSFER_METHODS,
+  TRANSFER_PART,
+} from './protocol.ts';
 import { decodeFrame, type FrameRecord, invalidFrame } from './record.ts';
 import { RecordSender } from './sender.ts';
 import { ServedSubscriptions } from './served-subscriptions.ts';
 import type { SlicedCodec } from './sliced-codec.ts';
-import type { ServerRpcCall, ServerRpcDeps } from './types.ts';
 import type { AdmittingHandler } from './write-admission.ts';
 
 /** Limits and codec that the streams of one service share. */
@@ -286,8 +295,4 @@ export class ServedStream {
 
 function stopping(): LictorError {
   return new LictorError('unavailable', 'rpc error making call: this server is shutting down');
-}
-
-function cancelled(): LictorError {
-  return new LictorError('cancelled', 'request cancelled');
 }

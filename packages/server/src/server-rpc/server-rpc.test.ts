@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import { LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Peers, type PeersOptions, startPeers } from './testing/peers.ts';
-import type { ServerRpcCall, ServerRpcHandler } from './types.ts';
+import type { ServerRpcCall, ServerRpcHandler } from './protocol.ts';
 
 const started: Peers[] = [];
 afterEach(async () => {

@@ -1,8 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { PartialValueBudget } from './assembler.ts';
 import { DEFAULT_SERVER_RPC_LIMITS, type ServerRpcLimits } from './limits.ts';
-import type { ServerRpcHandler, ServerRpcDeps } from './types.ts';
-import { CALLS, CLUSTER_METADATA, type ServerRpcStream } from './protocol.ts';
+import { CALLS, CLUSTER_METADATA, type ServerRpcDeps, type ServerRpcHandler, type ServerRpcStream } from './protocol.ts';
 import { ServedStream } from './served-stream.ts';
 import { SlicedCodec } from './sliced-codec.ts';
 import { admitWrites } from './write-admission.ts';

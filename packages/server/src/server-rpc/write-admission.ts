@@ -1,6 +1,6 @@
 import { FairQueue } from '@lictor/base';
-import { LictorError, retryLater, rulesOf, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
-import type { ServerRpcCall, ServerRpcDeps, ServerRpcHandler } from './types.ts';
+import { cancelled, retryLater, rulesOf, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
+import type { ServerRpcCall, ServerRpcDeps, ServerRpcHandler } from './protocol.ts';
 
 /** Carries out a call that has come from `peer` in a request of so many bytes. */
 export type AdmittingHandler = (call: ServerRpcCall, peer: string, bytes: number) => Promise<unknown>;
@@ -23,7 +23,7 @@ export function admitWrites(handler: ServerRpcHandler, { clock, metrics }: Serve
       throw retryLater();
     }
     try {
-      if (signal?.aborted === true) throw new LictorError('cancelled', 'request cancelled');
+      if (signal?.aborted === true) throw cancelled();
       return await handler(call);
     } finally {
       permit.release();

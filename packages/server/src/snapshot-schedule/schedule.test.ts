@@ -4,11 +4,9 @@ import { silentMetrics, sleep } from '@lictor/base';
 import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ServerConfig } from '../config.ts';
-import { FEATURE_LEVEL_RAISE } from '../fsm/commands/feature-level.ts';
-import { readScheduleStatus } from '../fsm/commands/snapshot-schedule.ts';
+import { FEATURE_LEVEL_RAISE, readScheduleStatus } from '../fsm/commands/system.ts';
 import { createTestServer } from '../testing/server.ts';
-import { findOwnFiles, nameOf, prefixOf, selectExpired } from './names.ts';
-import { ATTEMPT_TIMEOUT_MS } from './schedule.ts';
+import { ATTEMPT_TIMEOUT_MS, findOwnFiles, nameOf, prefixOf, selectExpired } from './schedule.ts';
 import type { SnapshotDestination } from './types.ts';
 
 const INTERVAL_MS = 60_000;

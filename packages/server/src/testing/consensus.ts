@@ -1,6 +1,6 @@
 import type { RaftConfiguration } from '@lictor/protocol/internal';
 import type { Applied, Consensus } from '../consensus/index.ts';
-import type { Command } from '../fsm/types.ts';
+import type { Command } from '../fsm/command.ts';
 
 /** A replicated log that a test controls. */
 export interface ScriptedConsensus extends Consensus {
@@ -18,6 +18,10 @@ export function createScriptedConsensus(apply: (command: Command) => unknown = (
     failWith: undefined,
     isLeader: false,
     mayAnswerReads: true,
+    isApplying: false,
+    isCatchingUp: false,
+    isOutdated: false,
+    logFault: undefined,
     leaderId: '',
     leaderAddress: '',
     lastContactMs: 0,

@@ -4,7 +4,7 @@ import { assert, LictorError, type RpcMethod, type RpcRequest, Secret } from '@l
 import type { ServerAclConfig } from '../acl/config.ts';
 import { GrpcNetwork } from '../cluster/grpc-network.ts';
 import type { ClusterNetwork } from '../cluster/network.ts';
-import { createServerConfig, type ServerConfigOverrides } from '../config.ts';
+import { createServerConfig, type ServerConfig } from '../config.ts';
 import { singleDatacenterDirectory } from '../forward/datacenters.ts';
 import type { RemoteCalls } from '../forward/forwarder.ts';
 import { createServer, type Server } from '../server.ts';
@@ -23,7 +23,7 @@ export class TestDatacenters {
   readonly #known = new Set<string>();
   readonly #servers = new Map<string, Server>();
 
-  async start(datacenter: string, acl: Partial<ServerAclConfig> = {}, overrides: ServerConfigOverrides = {}): Promise<void> {
+  async start(datacenter: string, acl: Partial<ServerAclConfig> = {}, overrides: Partial<ServerConfig> = {}): Promise<void> {
     const config = createServerConfig({
       datacenter,
       nodeId: '00000000-0000-0000-0000-000000000001',

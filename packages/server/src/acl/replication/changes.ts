@@ -1,6 +1,6 @@
 import type { SliceQueue } from '@lictor/base/system';
 import type { AclLink, AclPolicy, AclReplicaHashes, AclReplicaKind, AclRole, AclToken } from '@lictor/protocol/internal';
-import type { ReplicatedChange } from '../../fsm/commands/acl-replication.ts';
+import type { ReplicatedChange } from '../../fsm/commands/acl.ts';
 import { fetchRows, inBatches, readBatch } from '../../replication/batches.ts';
 import { aclPoliciesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';

@@ -1,6 +1,6 @@
 import { aclPolicy, aclToken, decode, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
+import { ACL_REPLICATE } from '../../fsm/commands/acl.ts';
 import { aclPoliciesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { aclCaller, MANAGEMENT_SECRET } from '../../testing/acl.ts';
 import { TestDatacenters } from '../../testing/datacenters.ts';

@@ -1,6 +1,6 @@
 import { SliceQueue } from '@lictor/base/system';
-import type { AclReplicationStatus, Secret } from '@lictor/protocol/internal';
-import { ACL_REPLICATE } from '../../fsm/commands/acl-replication.ts';
+import { type AclReplicationStatus, rejected, type Secret } from '@lictor/protocol/internal';
+import { ACL_REPLICATE } from '../../fsm/commands/acl.ts';
 import { createBatchPacer } from '../../replication/batches.ts';
 import {
   MAX_ROUND_WAIT_MS,
@@ -10,7 +10,6 @@ import {
   type RoundResult,
 } from '../../replication/loop.ts';
 import type { ServerAclConfig } from '../config.ts';
-import { rejected } from '../rows.ts';
 import { changeBatches, type FetchReplicas, listReplicas } from './changes.ts';
 
 /** The answer of GET /v1/acl/replication. `config` is undefined in the primary datacenter, which replicates nothing. */

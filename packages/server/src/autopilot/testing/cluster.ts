@@ -4,7 +4,7 @@ import type { ServerDirectory, ServerMember } from '../../cluster/directory.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import { createScriptedConsensus, type ScriptedConsensus } from '../../testing/consensus.ts';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
-import { type Autopilot, createAutopilot } from '../autopilot.ts';
+import { Autopilot } from '../autopilot.ts';
 import type { ProbeTarget } from '../probes.ts';
 import { END, observe, type ServerScenario, testStats } from './observation.ts';
 
@@ -72,7 +72,7 @@ export function createAutopilotHarness(servers: Readonly<Record<string, ServerSc
         ),
     },
   }) as Consensus;
-  const autopilot = createAutopilot(
+  const autopilot = new Autopilot(
     { nodeId: 'a', initial: DEFAULT_AUTOPILOT },
     {
       clock,

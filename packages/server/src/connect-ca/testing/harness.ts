@@ -15,7 +15,7 @@ import {
 import type { CaConfigurationRequest, CaRoot } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, expect } from 'vitest';
 import { connectCaCommands } from '../../fsm/commands/connect-ca.ts';
-import { FEATURE_LEVEL_RAISE, featureLevelCommands } from '../../fsm/commands/feature-level.ts';
+import { FEATURE_LEVEL_RAISE, systemCommands } from '../../fsm/commands/system.ts';
 import { FEATURE_LEVEL } from '../../fsm/features.ts';
 import { caProviderTable } from '../../state/tables/connect-ca.ts';
 import { createTestStore, type TestStore } from '../../testing/store.ts';
@@ -48,7 +48,7 @@ export interface CaHarness extends TestStore {
 
 /** A CA with a store but without consensus: each proposal is applied at once. */
 export function createCaHarness(): CaHarness {
-  const testStore = createTestStore({ ...connectCaCommands, ...featureLevelCommands });
+  const testStore = createTestStore({ ...connectCaCommands, ...systemCommands });
   const clock = new FakeClock();
   const logger = new MemoryLogger();
   const gauges = new Map<string, number>();

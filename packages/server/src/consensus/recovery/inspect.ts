@@ -1,7 +1,7 @@
 import { access, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, messageOf } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { LictorError, rejected } from '@lictor/protocol/internal';
 import {
   decodeMembership,
   DiskLogStore,
@@ -25,7 +25,7 @@ import { warnOfTornWrite } from '../storage.ts';
  */
 export async function inspectDataDir(dataDir: string, logger: Logger): Promise<Survivor> {
   const folder = join(dataDir, 'raft');
-  if (!(await exists(folder))) throw new LictorError('rejected', `${dataDir} has no raft folder: it is not the data directory of a server`);
+  if (!(await exists(folder))) throw rejected(`${dataDir} has no raft folder: it is not the data directory of a server`);
   await refuseOtherUsers(folder, dataDir);
   const { clusterId, nodeId } = await requireIdentity(systemFiles(folder), dataDir);
   const stored = await readLog(join(folder, 'log'), dataDir, logger);
@@ -35,7 +35,7 @@ export async function inspectDataDir(dataDir: string, logger: Logger): Promise<S
   const entries = stored.entries.filter(({ index }) => index > snapshot.index);
   const tail = entries.at(-1);
   const last: LogPosition = tail === undefined ? positionOf(snapshot) : positionOf(tail);
-  if (last.index === 0) throw new LictorError('rejected', `${dataDir} holds no log: this server has never belonged to a cluster`);
+  if (last.index === 0) throw rejected(`${dataDir} holds no log: this server has never belonged to a cluster`);
   const first = stored.entries[0]?.index ?? 0;
   return {
     dataDir,
@@ -59,31 +59,31 @@ async function refuseOtherUsers(folder: string, dataDir: string): Promise<void> 
   const ownId = process.getuid?.();
   const { uid } = await stat(folder);
   if (ownId !== undefined && uid !== ownId) {
-    throw new LictorError('rejected', `${dataDir} belongs to user ${uid}: run this as that user, or on a copy`);
+    throw rejected(`${dataDir} belongs to user ${uid}: run this as that user, or on a copy`);
   }
 }
 
 async function requireIdentity(files: SnapshotFiles, dataDir: string): Promise<Identity> {
   const identity = await readIdentity(files).catch((thrown: unknown) => {
     const error = LictorError.from(thrown);
-    throw new LictorError('rejected', `${dataDir}: ${error.message}`, { cause: error });
+    throw rejected(`${dataDir}: ${error.message}`, { cause: error });
   });
   if (identity !== undefined) return identity;
-  throw new LictorError('rejected', `${dataDir} belongs to no cluster: this server has never been part of one`);
+  throw rejected(`${dataDir} belongs to no cluster: this server has never been part of one`);
 }
 
 async function readLog(folder: string, dataDir: string, logger: Logger): Promise<StoredLog> {
-  if (!(await exists(folder))) throw new LictorError('rejected', `${dataDir} holds no log: this server has never belonged to a cluster`);
+  if (!(await exists(folder))) throw rejected(`${dataDir} holds no log: this server has never belonged to a cluster`);
   const log = new DiskLogStore(levelDisk(folder, (torn) => warnOfTornWrite(logger, torn)));
   try {
     const stored = await log.load();
     await log.close();
     return stored;
   } catch (thrown) {
-    if (isLocked(thrown)) throw new LictorError('rejected', `${dataDir} is in use: stop the server first`, { cause: thrown });
+    if (isLocked(thrown)) throw rejected(`${dataDir} is in use: stop the server first`, { cause: thrown });
     await log.close().catch(() => undefined);
     const reason = messageOf(thrown);
-    throw new LictorError('rejected', `the log in ${dataDir} cannot be read: ${reason}`, { cause: thrown });
+    throw rejected(`the log in ${dataDir} cannot be read: ${reason}`, { cause: thrown });
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from '@lictor/base';
-import { formatDuration, LictorError } from '@lictor/protocol/internal';
+import { formatDuration, LictorError, rejected } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
 import { readSmallFile, writeSmallFile } from '../small-files.ts';
 
@@ -37,8 +37,7 @@ export class LastSeen {
     const text = await readSmallFile(files, FILE);
     if (text === undefined || clock.now() - parseLastSeenMs(text) <= this.#maxAgeMs) return;
     const age = formatDuration(this.#maxAgeMs);
-    throw new LictorError(
-      'rejected',
+    throw rejected(
       `refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (${age}) - consider wiping your data dir, ` +
         'but only if the other servers have kept running. If all servers were off, keep the data: ' +
         `start each once with -server-rejoin-age-max=${ANY_AGE} added to its command, ` +

@@ -30,7 +30,7 @@ export class AclImport {
     // A legacy token has no accessor until Consul's leader has given it one.
     const token = { ...fields, AccessorID: fields.AccessorID || randomUuid(this.#random), CreateTime: fields.CreateTime || ZERO_TIME };
     if (!hasUsableSecret(token)) return this.#notes.add('Tokens without a secret of their own are left out', token.AccessorID);
-    this.#rows.add(aclTokensTable, this.#withLegacyRights(token, type, rules));
+    this.#rows.add(aclTokensTable, this.#withLegacyPermissions(token, type, rules));
   }
 
   addPolicy(policy: AclPolicy): void {
@@ -43,7 +43,7 @@ export class AclImport {
   }
 
   /** Gives a legacy token the rights that it had, by a link to a policy. Like Consul, it ignores the old fields once a token has links. */
-  #withLegacyRights(token: AclToken, type: string, rules: string): AclToken {
+  #withLegacyPermissions(token: AclToken, type: string, rules: string): AclToken {
     const { Policies, Roles, ServiceIdentities, NodeIdentities, AccessorID } = token;
     if ([Policies, Roles, ServiceIdentities, NodeIdentities].some(({ length }) => length > 0)) return token;
     if (type === 'management') return { ...token, Policies: [{ ID: GLOBAL_MANAGEMENT_POLICY_ID, Name: 'global-management' }] };

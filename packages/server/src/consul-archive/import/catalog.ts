@@ -3,11 +3,16 @@ import { byKeyOrder } from '../../fsm/catalog/checks.ts';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { SERF_HEALTH_CHECK_ID } from '../../fsm/catalog/nodes.ts';
 import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow } from '../../fsm/catalog/rows.ts';
-import { checkGroupsTable, checksTable } from '../../state/tables/checks.ts';
-import { coordinatesTable } from '../../state/tables/coordinates.ts';
+import {
+  checkGroupsTable,
+  checksTable,
+  coordinatesTable,
+  nodeKey,
+  nodesTable,
+  type ServiceRow,
+  servicesTable,
+} from '../../state/tables/catalog.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { RecordData } from '../read/records.ts';
 import type { Notes } from './notes.ts';
 import type { ImportedRows } from './rows.ts';

@@ -1,16 +1,14 @@
 import { messageOf, type Random, type Steps } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { rejected } from '@lictor/protocol/internal';
 import { bootstrapRow } from '../../fsm/commands/acl.ts';
-import type { DecodedSnapshot } from '../../fsm/snapshot/index.ts';
+import type { DecodedSnapshot } from '../../fsm/snapshot/decode.ts';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
-import { autopilotTable } from '../../state/tables/autopilot.ts';
+import { nodesTable } from '../../state/tables/catalog.ts';
 import { textOf } from '../../state/tables/config-entries.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
-import { kvTable } from '../../state/tables/kv.ts';
-import { nodesTable } from '../../state/tables/nodes.ts';
+import { kvTable, sessionsTable } from '../../state/tables/kv.ts';
 import { preparedQueriesTable } from '../../state/tables/prepared-queries.ts';
-import { sessionsTable } from '../../state/tables/sessions.ts';
-import { systemMetadataTable } from '../../state/tables/system.ts';
+import { autopilotTable, systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ConsulRecord, RecordData } from '../read/records.ts';
 import { ConsulStateReader } from '../read/state-reader.ts';
@@ -88,7 +86,7 @@ export class ConsulImporter {
       const tables = yield* rows.load(ALL_TABLES);
       return { lastIndex: rows.lastIndex, tables, notes: this.#notes.lines() };
     } catch (cause) {
-      throw new LictorError('rejected', `failed to restore snapshot of Consul: ${messageOf(cause)}`, { cause });
+      throw rejected(`failed to restore snapshot of Consul: ${messageOf(cause)}`, { cause });
     }
   }
 

@@ -1,11 +1,10 @@
 import { sameValue, type Steps } from '@lictor/base';
 import { withVirtualIp } from '../../fsm/catalog/services.ts';
 import { assignVirtualIp, holdsVirtualIp } from '../../fsm/catalog/virtual-ips.ts';
-import { CommandFailure } from '../../fsm/types.ts';
+import { CommandFailure } from '../../fsm/command.ts';
 import { StateStore } from '../../state/store.ts';
+import { freeVirtualIpsTable, meshServiceOf, servicesTable, virtualIpsTable } from '../../state/tables/catalog.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
-import { meshServiceOf, servicesTable } from '../../state/tables/services.ts';
-import { freeVirtualIpsTable, virtualIpsTable } from '../../state/tables/virtual-ips.ts';
 import { TableTxn } from '../../state/txn.ts';
 import type { RecordData } from '../read/records.ts';
 import type { ImportedRows } from './rows.ts';

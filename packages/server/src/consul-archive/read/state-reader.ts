@@ -1,6 +1,6 @@
 import { messageOf, type Steps } from '@lictor/base';
 import { adoptConfigEntry, configEntryTypeOf } from '@lictor/mesh/internal';
-import { LictorError, type RaftIndex, schema } from '@lictor/protocol/internal';
+import { LictorError, type RaftIndex, rejected, schema } from '@lictor/protocol/internal';
 import { MAX_RECORD_BYTES } from '../../fsm/snapshot/format.ts';
 import { Cursor, Truncated } from './cursor.ts';
 import { compileDecoder, type Decoder, readFreeForm } from './decoders.ts';
@@ -125,7 +125,7 @@ export class ConsulStateReader {
 
   #refuse(bytes: Buffer, start: number, why: string, cause?: unknown): LictorError {
     const what = this.#lastIndex === undefined ? 'the header' : `record ${this.#records + 1} (${recordNameOf(bytes[start] ?? 0)})`;
-    return new LictorError('rejected', `${what} at byte ${this.#offset + start} of state.bin: ${why}`, { cause });
+    return rejected(`${what} at byte ${this.#offset + start} of state.bin: ${why}`, { cause });
   }
 }
 

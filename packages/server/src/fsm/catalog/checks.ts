@@ -1,13 +1,20 @@
 import type { HealthCheck } from '@lictor/protocol/internal';
-import { checkGroupKey, checkGroupsTable, checkKey, checksTable } from '../../state/tables/checks.ts';
+import {
+  checkGroupKey,
+  checkGroupsTable,
+  checkKey,
+  checksTable,
+  nodeKey,
+  nodesTable,
+  serviceKey,
+  type ServiceRow,
+  servicesTable,
+} from '../../state/tables/catalog.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { serviceKey, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { invalidateSessionsForCheck } from '../sessions.ts';
-import { CommandFailure } from '../types.ts';
-import { makeCheckGroup, makeCheckRow } from './rows.ts';
-import { sameContent } from './same-content.ts';
+import { CommandFailure } from '../command.ts';
+import { makeCheckGroup, makeCheckRow, sameContent } from './rows.ts';
 
 export const MISSING_NODE = 'Missing node registration';
 export const MISSING_SERVICE = 'Missing service registration';

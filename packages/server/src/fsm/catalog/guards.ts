@@ -1,5 +1,5 @@
 import { type HealthCheck, healthCheck, node, nodeService, schema } from '@lictor/protocol/internal';
-import { withoutIndexes } from '../without-indexes.ts';
+import { withoutIndexes } from '../command.ts';
 import type { NodeFields } from './nodes.ts';
 import type { ServiceFields } from './rows.ts';
 

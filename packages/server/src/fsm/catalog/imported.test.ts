@@ -4,10 +4,10 @@ import { catalogReads, catalogWrites } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';
 import { StateStore } from '../../state/store.ts';
 import { ALL_TABLES } from '../../state/tables/index.ts';
-import { serviceKey } from '../../state/tables/services.ts';
+import { serviceKey } from '../../state/tables/catalog.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
-import { encodeSnapshot } from '../snapshot/index.ts';
+import { encodeSnapshot } from '../snapshot/encode.ts';
 import { type ExportedInstance, exportedInstance, ImportedCatalog } from './imported.ts';
 
 let server: EndpointHarness;

@@ -1,5 +1,5 @@
 import { decode, healthCheck, node, type RaftIndex, schema, serviceAddress, weights } from '@lictor/protocol/internal';
-import { checkGroupKey, checkKey } from '../../state/tables/checks.ts';
+import { checkGroupKey, checkKey, nodeKey } from '../../state/tables/catalog.ts';
 import {
   type Imported,
   importedCheckGroupsTable,
@@ -9,12 +9,10 @@ import {
   ofPeer,
 } from '../../state/tables/imported.ts';
 import { keyPrefix, rowKey } from '../../state/tables/keys.ts';
-import { nodeKey } from '../../state/tables/nodes.ts';
 import { importedOffersTable, importedUsageTable, offerKey, type ServiceOffer } from '../../state/tables/peerings.ts';
 import type { StateReader, StateTxn, Table } from '../../state/types.ts';
-import { withoutIndexes } from '../without-indexes.ts';
-import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow, NO_PROXY } from './rows.ts';
-import { sameContent } from './same-content.ts';
+import { withoutIndexes } from '../command.ts';
+import { makeCheckGroup, makeCheckRow, makeNodeRow, makeServiceRow, NO_PROXY, sameContent } from './rows.ts';
 import { assignVirtualIp, releaseVirtualIp } from './virtual-ips.ts';
 
 const { boolean, integer, list, nullable, object, oneOf, record, string } = schema;

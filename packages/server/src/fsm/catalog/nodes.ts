@@ -1,16 +1,22 @@
 import type { Node } from '@lictor/protocol/internal';
-import { checkGroupKey, checkGroupsTable, checkKey, checksTable } from '../../state/tables/checks.ts';
-import { coordinateKey, coordinatesTable } from '../../state/tables/coordinates.ts';
+import {
+  checkGroupKey,
+  checkGroupsTable,
+  checkKey,
+  checksTable,
+  coordinateKey,
+  coordinatesTable,
+  nodeKey,
+  nodesTable,
+  servicesTable,
+} from '../../state/tables/catalog.ts';
 import { keyPrefix, rowKey } from '../../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { featureLevelOf } from '../features.ts';
 import { invalidateSessionsForNode } from '../sessions.ts';
-import { CommandFailure } from '../types.ts';
+import { CommandFailure } from '../command.ts';
 import { removeCheck } from './checks.ts';
-import { makeCheckGroup, makeNodeRow } from './rows.ts';
-import { sameContent } from './same-content.ts';
+import { makeCheckGroup, makeNodeRow, sameContent } from './rows.ts';
 import { removeService } from './services.ts';
 
 /** The check that the leader maintains for every node that runs an agent. */

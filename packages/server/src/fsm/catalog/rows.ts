@@ -1,8 +1,7 @@
-import { sameValue } from '@lictor/base';
+import { sameFields, sameValue } from '@lictor/base';
 import { validateWeights } from '@lictor/mesh/internal';
 import { type HealthCheck, type Node, node as nodeSchema, type NodeService, nodeService, schema } from '@lictor/protocol/internal';
-import type { CheckGroup } from '../../state/tables/checks.ts';
-import type { ServiceRow } from '../../state/tables/services.ts';
+import type { CheckGroup, ServiceRow } from '../../state/tables/catalog.ts';
 
 /**
  * Builds every catalog row. All rows of a table have their fields in one order (one V8 hidden class), and common values are shared between
@@ -33,6 +32,29 @@ export const NO_PROXY: NodeService['Proxy'] = Object.freeze({
 const optionalNodeFields = schema.optionalFields(nodeSchema);
 const optionalServiceFields = schema.optionalFields(nodeService);
 
+/** A service instance as commands carry it. Without `Proxy` it is not a proxy. */
+export type ServiceFields = Omit<NodeService, 'Proxy' | 'CreateIndex' | 'ModifyIndex'> & { readonly Proxy?: NodeService['Proxy'] };
+
+/** Words that occur in many checks. Decoding creates a new string for each occurrence; rows share these instead. */
+const CHECK_WORDS = [
+  'passing',
+  'warning',
+  'critical',
+  'tcp',
+  'http',
+  'ttl',
+  'alias',
+  'grpc',
+  'script',
+  'udp',
+  'h2ping',
+  'docker',
+  'os_service',
+];
+const SHARED_WORDS: ReadonlyMap<string, string> = new Map(CHECK_WORDS.map((word) => [word, word]));
+
+const RAFT_INDEXES = ['CreateIndex', 'ModifyIndex'];
+
 /** Builds the row of a node. Fields that earlier versions do not store are kept only when the cluster's `featureLevel` includes them. */
 export function makeNodeRow(node: Omit<Node, 'CreateIndex' | 'ModifyIndex'>, featureLevel?: number): Node {
   const row: Node = {
@@ -47,9 +69,6 @@ export function makeNodeRow(node: Omit<Node, 'CreateIndex' | 'ModifyIndex'>, fea
   };
   return withFields(row, optionalNodeFields(node, featureLevel));
 }
-
-/** A service instance as commands carry it. Without `Proxy` it is not a proxy. */
-export type ServiceFields = Omit<NodeService, 'Proxy' | 'CreateIndex' | 'ModifyIndex'> & { readonly Proxy?: NodeService['Proxy'] };
 
 /** Builds the row of an instance. `nodeName` should be the string from the node's row, so that all instances of the node share one copy. */
 export function makeServiceRow(nodeName: string, service: ServiceFields, featureLevel?: number): ServiceRow {
@@ -88,24 +107,6 @@ function withFields<Row extends object>(row: Row, fields: Partial<Row> | undefin
   return fields === undefined ? row : { ...row, ...fields };
 }
 
-/** Words that occur in many checks. Decoding creates a new string for each occurrence; rows share these instead. */
-const CHECK_WORDS = [
-  'passing',
-  'warning',
-  'critical',
-  'tcp',
-  'http',
-  'ttl',
-  'alias',
-  'grpc',
-  'script',
-  'udp',
-  'h2ping',
-  'docker',
-  'os_service',
-];
-const SHARED_WORDS: ReadonlyMap<string, string> = new Map(CHECK_WORDS.map((word) => [word, word]));
-
 function shared<Word extends string>(word: Word): Word {
   return (SHARED_WORDS.get(word) as Word | undefined) ?? word;
 }
@@ -135,4 +136,12 @@ export function makeCheckRow(nodeName: string, check: HealthCheck, service: Serv
 
 export function makeCheckGroup(nodeName: string, serviceId: string, checkIds: readonly string[]): CheckGroup {
   return { Node: nodeName, ServiceID: serviceId, CheckIDs: checkIds.length === 0 ? NO_STRINGS : checkIds, CreateIndex: 0, ModifyIndex: 0 };
+}
+
+/**
+ * Whether two rows are equal apart from their Raft indexes. A write that changes nothing must not advance ModifyIndex, or each catalog sync
+ * would wake every blocking query.
+ */
+export function sameContent(left: object, right: object): boolean {
+  return sameFields(left, right, RAFT_INDEXES);
 }

@@ -1,13 +1,11 @@
 import { sameValue } from '@lictor/base';
 import { validateServiceMeta } from '@lictor/mesh/internal';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { meshServiceOf, type ServiceRow, serviceKey, servicesTable } from '../../state/tables/services.ts';
+import { meshServiceOf, nodeKey, nodesTable, serviceKey, type ServiceRow, servicesTable } from '../../state/tables/catalog.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { featureLevelOf } from '../features.ts';
-import { CommandFailure } from '../types.ts';
-import { syncChecks, MISSING_NODE, removeCheckGroup } from './checks.ts';
-import { makeServiceRow, NO_PROXY, type ServiceFields } from './rows.ts';
-import { sameContent } from './same-content.ts';
+import { CommandFailure } from '../command.ts';
+import { MISSING_NODE, removeCheckGroup, syncChecks } from './checks.ts';
+import { makeServiceRow, NO_PROXY, sameContent, type ServiceFields } from './rows.ts';
 import { assignVirtualIp, releaseVirtualIp } from './virtual-ips.ts';
 
 /** The tagged address that holds the virtual IP of a mesh service, as in Consul. */

@@ -1,9 +1,7 @@
 import type { HealthCheck, Node, NodeService, TxnResult } from '@lictor/protocol/internal';
-import { checkKey, checksTable } from '../../state/tables/checks.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { serviceKey, servicesTable } from '../../state/tables/services.ts';
+import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { CommandFailure } from '../types.ts';
+import { CommandFailure } from '../command.ts';
 import { ensureCheck, removeCheck } from './checks.ts';
 import { isHealthCheck, isNodeFields, isServiceFields } from './guards.ts';
 import { ensureNode, findNodeById, removeNode } from './nodes.ts';
@@ -31,10 +29,8 @@ export function txnNode(txn: StateTxn, op: { readonly Verb: Verb; readonly Node:
       return written instanceof CommandFailure ? written.message : { Node: lookUpNode(txn, wanted) ?? written };
     }
     case 'delete-cas':
-      if (existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete node ${name}, index is stale`;
-      removeNode(txn, wanted.Node);
-      return undefined;
     case 'delete':
+      if (verb === 'delete-cas' && existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete node ${name}, index is stale`;
       removeNode(txn, wanted.Node);
       return undefined;
     default:
@@ -61,10 +57,8 @@ export function txnService(txn: StateTxn, op: { readonly Verb: Verb; readonly No
       return written instanceof CommandFailure ? written.message : { Service: written };
     }
     case 'delete-cas':
-      if (existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete ${name}, index is stale`;
-      removeService(txn, node, wanted.ID);
-      return undefined;
     case 'delete':
+      if (verb === 'delete-cas' && existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete ${name}, index is stale`;
       removeService(txn, node, wanted.ID);
       return undefined;
     default:
@@ -87,10 +81,8 @@ export function txnCheck(txn: StateTxn, op: { readonly Verb: Verb; readonly Chec
       return written instanceof CommandFailure ? written.message : { Check: written };
     }
     case 'delete-cas':
-      if (existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete ${name}, index is stale`;
-      removeCheck(txn, wanted.Node, wanted.CheckID);
-      return undefined;
     case 'delete':
+      if (verb === 'delete-cas' && existing?.ModifyIndex !== wanted.ModifyIndex) return `failed to delete ${name}, index is stale`;
       removeCheck(txn, wanted.Node, wanted.CheckID);
       return undefined;
     default:

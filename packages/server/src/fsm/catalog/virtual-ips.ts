@@ -1,15 +1,15 @@
-import { configEntriesTable, configEntryKey } from '../../state/tables/config-entries.ts';
-import { foldName } from '../../state/tables/keys.ts';
-import { servicesTable } from '../../state/tables/services.ts';
 import {
   FREE_VIRTUAL_IP_PREFIX,
   freeVirtualIpsTable,
+  servicesTable,
   VIRTUAL_IP_COUNTER_KEY,
   virtualIpKey,
   virtualIpsTable,
-} from '../../state/tables/virtual-ips.ts';
+} from '../../state/tables/catalog.ts';
+import { configEntriesTable, configEntryKey } from '../../state/tables/config-entries.ts';
+import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { CommandFailure } from '../types.ts';
+import { CommandFailure } from '../command.ts';
 
 /** Virtual IPs come from 240.0.0.0/4, which is reserved (RFC 1112, section 4) and never assigned to a host. */
 const FIRST_OCTET = 240;

@@ -1,9 +1,8 @@
 import { aclAuthMethod, aclBindingRule, schema } from '@lictor/protocol/internal';
 import { aclAuthMethodsTable, aclBindingRulesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { CommandFailure, type CommandHandlers, nonThrowingHandler } from '../command.ts';
 import { removeToken } from './acl.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 
 export const ACL_AUTH_METHOD_SET = 'acl.auth-method.set';
 export const ACL_AUTH_METHOD_DELETE = 'acl.auth-method.delete';

@@ -1,10 +1,9 @@
 import { MAX_OBSERVATIONS, MAX_OBSERVED_NAME, observationKey } from '@lictor/mesh/internal';
 import { aclObservation, type AclResource, schema } from '@lictor/protocol/internal';
-import { aclLearningModesTable, aclObservationsTable, type ObservationRecord } from '../../state/tables/acl-learning.ts';
+import { aclLearningModesTable, aclObservationsTable, type ObservationRecord } from '../../state/tables/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import type { CommandHandlers } from '../types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { type CommandHandlers, nonThrowingHandler } from '../command.ts';
 
 export const ACL_LEARNING_SET = 'acl.learning.set';
 export const ACL_OBSERVE = 'acl.observe';

@@ -3,11 +3,10 @@ import { aclAuthMethodsTable, aclPoliciesTable, aclRolesTable, aclTokensTable, H
 import { rowKey } from '../../state/tables/keys.ts';
 import { type SystemMetadata, systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn, Table } from '../../state/types.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { CommandFailure, type CommandHandlers, nonThrowingHandler } from '../command.ts';
 import { removeLearning } from './acl-learning.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
 
-const { boolean, guard, integer, list, object, string } = schema;
+const { boolean, guard, integer, list, object, oneOf, optional, string } = schema;
 
 export const ACL_BOOTSTRAP = 'acl.bootstrap';
 export const ACL_TOKEN_SET = 'acl.token.set';
@@ -17,8 +16,8 @@ export const ACL_POLICY_SET = 'acl.policy.set';
 export const ACL_POLICY_DELETE = 'acl.policy.delete';
 export const ACL_ROLE_SET = 'acl.role.set';
 export const ACL_ROLE_DELETE = 'acl.role.delete';
-
 export const BOOTSTRAP_KEY = 'acl-bootstrap';
+export const ACL_REPLICATE = 'acl.replicate';
 
 export interface AclSetBody<Row> {
   readonly row: Row;
@@ -40,6 +39,16 @@ const isById = guard(object({ id: string() }));
  * The commands for tokens, policies and roles. The proposer validates a row; the handlers check only existence and uniqueness, which
  * concurrent proposals can change.
  */
+
+/** One row that the primary datacenter has deleted or written. */
+const replicatedChange = object({
+  deleted: optional(object({ kind: oneOf('policy', 'role', 'token'), id: string() })),
+  policy: optional(aclPolicy),
+  role: optional(aclRole),
+  token: optional(aclToken),
+});
+export type ReplicatedChange = schema.Immutable<schema.Infer<typeof replicatedChange>>;
+
 export const aclCommands = {
   [ACL_BOOTSTRAP]: nonThrowingHandler(ACL_BOOTSTRAP, guard(object({ row: aclToken, resetIndex: integer() })), bootstrap),
   [ACL_TOKEN_SET]: nonThrowingHandler(ACL_TOKEN_SET, isSetBody(aclToken), setToken),
@@ -49,6 +58,7 @@ export const aclCommands = {
   [ACL_POLICY_DELETE]: nonThrowingHandler(ACL_POLICY_DELETE, isById, (txn, { id }) => txn.remove(aclPoliciesTable, rowKey(id))),
   [ACL_ROLE_SET]: nonThrowingHandler(ACL_ROLE_SET, isSetBody(aclRole), setRole),
   [ACL_ROLE_DELETE]: nonThrowingHandler(ACL_ROLE_DELETE, isById, (txn, { id }) => txn.remove(aclRolesTable, rowKey(id))),
+  [ACL_REPLICATE]: nonThrowingHandler(ACL_REPLICATE, guard(object({ changes: list(replicatedChange) })), replicate),
 } satisfies CommandHandlers;
 
 /** The log index of the last bootstrap, or 0 before the first. */
@@ -153,4 +163,27 @@ function linkProblem<Row extends AclPolicy | AclRole>(
 ): string | undefined {
   const dead = links.find(({ ID }) => txn.peek(table, rowKey(ID)) === undefined);
   return dead === undefined ? undefined : `No such ${noun} with ID: ${dead.ID}`;
+}
+
+/**
+ * Applies changes from the primary datacenter. Names are not checked for uniqueness: the primary does that, and two rows that swap their
+ * names share one until both changes have arrived.
+ */
+function replicate(txn: StateTxn, { changes }: { readonly changes: readonly ReplicatedChange[] }): null | CommandFailure {
+  for (const { deleted, policy, role, token } of changes) {
+    if (deleted?.kind === 'token') removeToken(txn, deleted.id);
+    if (deleted?.kind === 'role') txn.remove(aclRolesTable, rowKey(deleted.id));
+    if (deleted?.kind === 'policy') txn.remove(aclPoliciesTable, rowKey(deleted.id));
+    if (policy) txn.put(aclPoliciesTable, policy);
+    if (role) txn.put(aclRolesTable, role);
+    if (!token) continue;
+    if (token.Local) return new CommandFailure('rejected', 'Cannot replicate local tokens');
+    if (!hasUsableSecret(token)) return new CommandFailure('rejected', 'Cannot replicate a token whose secret is hidden');
+    // A secret must identify one token, so a token that still has this secret gives way to the primary's.
+    for (const { AccessorID } of txn.find(aclTokensTable, 'secret', token.SecretID)) {
+      if (AccessorID !== token.AccessorID) removeToken(txn, AccessorID);
+    }
+    txn.put(aclTokensTable, token);
+  }
+  return null;
 }

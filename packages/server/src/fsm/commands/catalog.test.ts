@@ -5,11 +5,11 @@ import { toHealthChecks, toNodeService } from '../../rpc/endpoints/catalog-regis
 import { catalogReads } from '../../rpc/endpoints/catalog.ts';
 import { healthReads } from '../../rpc/endpoints/health.ts';
 import { StateStore } from '../../state/store.ts';
-import { virtualIpsTable } from '../../state/tables/virtual-ips.ts';
+import { virtualIpsTable } from '../../state/tables/catalog.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { NaiveCatalog, type Operation } from '../../testing/naive-catalog.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
-import { encodeSnapshot } from '../snapshot/index.ts';
+import { encodeSnapshot } from '../snapshot/encode.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type RegisterBody } from './catalog.ts';
 
 const NODES = ['n1', 'n2', 'N3'] as const;

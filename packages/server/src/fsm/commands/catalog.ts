@@ -1,17 +1,20 @@
-import { isObject } from '@lictor/base';
-import type { HealthCheck } from '@lictor/protocol/internal';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
+import { isObject, sameValue } from '@lictor/base';
+import { type HealthCheck, type ManualIpsReply, type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol/internal';
+import { coordinateKey, coordinatesTable, nodeKey, nodesTable, virtualIpKey, virtualIpsTable } from '../../state/tables/catalog.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { ensureCheck, removeCheck } from '../catalog/checks.ts';
-import { isHealthCheck, isNodeFields, isServiceFields } from '../catalog/guards.ts';
+import { isHealthCheck, isName, isNodeFields, isServiceFields } from '../catalog/guards.ts';
 import { ensureNode, type NodeFields, removeNode } from '../catalog/nodes.ts';
 import type { ServiceFields } from '../catalog/rows.ts';
 import { ensureService, removeService } from '../catalog/services.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { CommandFailure, type CommandHandlers, nonThrowingHandler } from '../command.ts';
+
+const { guard, list, object, string } = schema;
 
 export const CATALOG_REGISTER = 'catalog.register';
 export const CATALOG_DEREGISTER = 'catalog.deregister';
+export const COORDINATE_BATCH_UPDATE = 'coordinate.batch-update';
+export const VIRTUAL_IP_ASSIGN_MANUAL = 'virtual-ip.assign-manual';
 
 /** Registers a node, optionally with one service instance and checks. Either all of it is applied or nothing. */
 export interface RegisterBody {
@@ -23,15 +26,24 @@ export interface RegisterBody {
 }
 
 /** Removes the service instance when `serviceId` is set, else the check when `checkId` is set, else the whole node. */
-export interface DeregisterBody {
-  readonly node: string;
-  readonly serviceId: string;
-  readonly checkId: string;
+const deregisterBody = object({ node: string(), serviceId: string(), checkId: string() });
+export type DeregisterBody = schema.Immutable<schema.Infer<typeof deregisterBody>>;
+
+export interface CoordinateBatchBody {
+  readonly updates: readonly NodeCoordinate[];
 }
+
+const hasUpdates = guard(object({ updates: list(nodeCoordinate) }));
+
+/** The addresses are distinct and sorted. */
+const assignBody = object({ service: string(), addresses: list(string()) });
+export type AssignManualIpsBody = schema.Immutable<schema.Infer<typeof assignBody>>;
 
 export const catalogCommands = {
   [CATALOG_REGISTER]: nonThrowingHandler(CATALOG_REGISTER, isRegisterBody, applyRegister),
-  [CATALOG_DEREGISTER]: nonThrowingHandler(CATALOG_DEREGISTER, isDeregisterBody, applyDeregister),
+  [CATALOG_DEREGISTER]: nonThrowingHandler(CATALOG_DEREGISTER, guard(deregisterBody), applyDeregister),
+  [COORDINATE_BATCH_UPDATE]: nonThrowingHandler(COORDINATE_BATCH_UPDATE, isBatchBody, applyCoordinates),
+  [VIRTUAL_IP_ASSIGN_MANUAL]: nonThrowingHandler(VIRTUAL_IP_ASSIGN_MANUAL, guard(assignBody), applyAssign),
 } satisfies CommandHandlers;
 
 function applyRegister(txn: StateTxn, body: RegisterBody): null | CommandFailure {
@@ -83,6 +95,34 @@ function isRegisterBody(value: unknown): value is RegisterBody {
   );
 }
 
-function isDeregisterBody(value: unknown): value is DeregisterBody {
-  return isObject(value) && typeof value.node === 'string' && typeof value.serviceId === 'string' && typeof value.checkId === 'string';
+/** Skips nodes that were removed in the meantime: a coordinate must not outlive its node. */
+function applyCoordinates(txn: StateTxn, { updates }: CoordinateBatchBody): null {
+  for (const { Node: name, Segment: segment, Coord: coord } of updates) {
+    const node = txn.get(nodesTable, nodeKey(name));
+    if (node === undefined) continue;
+    const existing = txn.get(coordinatesTable, coordinateKey(name, segment));
+    if (existing !== undefined && sameValue(existing.Coord, coord)) continue;
+    txn.put(coordinatesTable, { Node: node.Node, Segment: segment, Coord: coord, CreateIndex: 0, ModifyIndex: 0 });
+  }
+  return null;
+}
+
+function isBatchBody(value: unknown): value is CoordinateBatchBody {
+  return hasUpdates(value) && value.updates.every((update) => isName(update.Node) && isName(update.Segment));
+}
+
+/** Replaces the manual addresses of the service and takes them from other services. Nothing changes when the service has no virtual IP. */
+function applyAssign(txn: StateTxn, { service, addresses }: AssignManualIpsBody): ManualIpsReply {
+  const row = txn.get(virtualIpsTable, virtualIpKey(service));
+  if (row === undefined) return { found: false, unassignedFrom: [] };
+  const unassignedFrom = new Set<string>();
+  for (const address of addresses) {
+    for (const other of txn.find(virtualIpsTable, 'manual', address)) {
+      if (other.Service === row.Service) continue;
+      txn.put(virtualIpsTable, { ...other, ManualIps: (other.ManualIps ?? []).filter((kept) => kept !== address) });
+      unassignedFrom.add(other.Service);
+    }
+  }
+  if (!sameValue(row.ManualIps ?? [], addresses)) txn.put(virtualIpsTable, { ...row, ManualIps: [...addresses] });
+  return { found: true, unassignedFrom: [...unassignedFrom].sort() };
 }

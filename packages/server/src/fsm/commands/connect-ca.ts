@@ -11,9 +11,7 @@ import {
   SERIAL_COUNTER,
 } from '../../state/tables/connect-ca.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
-import { withoutIndexes } from '../without-indexes.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { CommandFailure, type CommandHandlers, nonThrowingHandler, withoutIndexes } from '../command.ts';
 
 export const CA_SET_CONFIG = 'connect-ca.set-config';
 export const CA_SET_ROOTS = 'connect-ca.set-roots';
@@ -56,8 +54,8 @@ export interface KeepRootBody {
 }
 
 export const connectCaCommands = {
-  [CA_SET_CONFIG]: nonThrowingHandler(CA_SET_CONFIG, isSetConfig, (txn, body) => putConfig(txn, body)),
-  [CA_SET_ROOTS]: nonThrowingHandler(CA_SET_ROOTS, isSetRoots, (txn, body) => putRoots(txn, body)),
+  [CA_SET_CONFIG]: nonThrowingHandler(CA_SET_CONFIG, isSetConfig, putConfig),
+  [CA_SET_ROOTS]: nonThrowingHandler(CA_SET_ROOTS, isSetRoots, putRoots),
   [CA_SET_ROOTS_AND_CONFIG]: nonThrowingHandler(
     CA_SET_ROOTS_AND_CONFIG,
     isSetRootsAndConfig,

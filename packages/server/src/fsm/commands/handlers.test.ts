@@ -14,26 +14,20 @@ import { preparedQueryReads } from '../../rpc/endpoints/prepared-query.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { encodeCommand } from '../codec.ts';
-import { encodeSnapshot } from '../snapshot/index.ts';
-import { CommandFailure, type CommandHandler } from '../types.ts';
-import { aclReplicationCommands } from './acl-replication.ts';
+import { encodeSnapshot } from '../snapshot/encode.ts';
+import { CommandFailure, type CommandHandler } from '../command.ts';
 import { aclCommands } from './acl.ts';
 import { catalogCommands } from './catalog.ts';
 import { configEntryCommands } from './config-entry.ts';
-import { coordinateCommands } from './coordinate.ts';
 import { intentionCommands } from './intention.ts';
 import { preparedQueryCommands } from './prepared-query.ts';
-import { virtualIpCommands } from './virtual-ip.ts';
 
 const HANDLERS: Readonly<Record<string, unknown>> = {
   ...aclCommands,
-  ...aclReplicationCommands,
   ...catalogCommands,
   ...configEntryCommands,
-  ...coordinateCommands,
   ...intentionCommands,
   ...preparedQueryCommands,
-  ...virtualIpCommands,
 };
 const request = registration({
   Node: 'n1',

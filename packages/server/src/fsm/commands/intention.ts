@@ -4,8 +4,7 @@ import type { StateTxn } from '../../state/types.ts';
 import { editIntentions, type IntentionEdit } from '../config-entries/intentions.ts';
 import { nameKeyOf } from '../config-entries/name-rule.ts';
 import { putConfigEntry, removeConfigEntry } from '../config-entries/write.ts';
-import type { CommandFailure, CommandHandlers } from '../types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { type CommandFailure, type CommandHandlers, nonThrowingHandler } from '../command.ts';
 
 export const INTENTION_APPLY = 'intention.apply';
 

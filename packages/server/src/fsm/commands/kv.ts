@@ -1,10 +1,8 @@
 import { isObject } from '@lictor/base';
 import { KV_OPERATIONS, type KvEntry, type KvOperation, type KvWrite } from '@lictor/protocol/internal';
-import { kvTable } from '../../state/tables/kv.ts';
-import { lockDelaysTable, MAX_LOCK_DELAY_MS } from '../../state/tables/lock-delays.ts';
-import { sessionsTable } from '../../state/tables/sessions.ts';
+import { kvTable, lockDelaysTable, MAX_LOCK_DELAY_MS, sessionsTable } from '../../state/tables/kv.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { CommandFailure, type CommandHandlers } from '../command.ts';
 
 export const KV_APPLY = 'kv.apply';
 

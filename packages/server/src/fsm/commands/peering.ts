@@ -1,5 +1,5 @@
 import { sameValue } from '@lictor/base';
-import { LictorError, schema } from '@lictor/protocol/internal';
+import { rejected, schema } from '@lictor/protocol/internal';
 import { rowKey } from '../../state/tables/keys.ts';
 import {
   type ClusterIdentity,
@@ -18,8 +18,7 @@ import {
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import { exportedInstance, ImportedCatalog, importedSize } from '../catalog/imported.ts';
-import type { CommandHandlers } from '../types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { type CommandHandlers, nonThrowingHandler } from '../command.ts';
 
 const { guard, integer, list, object, oneOf, optional, string } = schema;
 const NEW = { CreateIndex: 0, ModifyIndex: 0 };
@@ -148,8 +147,4 @@ function requireLive(reader: StateReader, id: string): PeeringRow {
   const row = findPeering(reader, id);
   if (row === undefined || !isLivePeering(row)) throw rejected('the peering was deleted');
   return row;
-}
-
-function rejected(message: string): LictorError {
-  return new LictorError('rejected', message);
 }

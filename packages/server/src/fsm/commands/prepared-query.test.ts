@@ -4,7 +4,7 @@ import { StateStore } from '../../state/store.ts';
 import { preparedQueriesTable } from '../../state/tables/prepared-queries.ts';
 import { createTestStore, decodeSnapshotNow, type TestStore } from '../../testing/store.ts';
 import { MAX_QUERIES } from '../prepared-query/guards.ts';
-import { encodeSnapshot } from '../snapshot/index.ts';
+import { encodeSnapshot } from '../snapshot/encode.ts';
 import { PREPARED_QUERY_DELETE, PREPARED_QUERY_SET } from './prepared-query.ts';
 
 const ID = '00000000-0000-0000-0000-00000000000a';

@@ -1,13 +1,12 @@
 import { isObject, messageOf } from '@lictor/base';
 import type { PreparedQueryDefinition } from '@lictor/protocol/internal';
 import { foldName, rowKey } from '../../state/tables/keys.ts';
+import { sessionsTable } from '../../state/tables/kv.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepared-queries.ts';
-import { sessionsTable } from '../../state/tables/sessions.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { isPreparedQueryFields, isUuid, MAX_QUERIES } from '../prepared-query/guards.ts';
 import { compileTemplate, isTemplate } from '../prepared-query/template.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
-import { nonThrowingHandler } from './non-throwing-handler.ts';
+import { CommandFailure, type CommandHandlers, nonThrowingHandler } from '../command.ts';
 
 export const PREPARED_QUERY_SET = 'prepared-query.set';
 export const PREPARED_QUERY_DELETE = 'prepared-query.delete';

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib';
 import type { Steps } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { rejected } from '@lictor/protocol/internal';
 import { MAX_ENTRY_BYTES } from '../../msgpack/measure.ts';
-import { restoreChunksTable } from '../../state/tables/restore-chunks.ts';
+import { restoreChunksTable } from '../../state/tables/system.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
+import { CommandFailure, type CommandHandlers } from '../command.ts';
 
 export const RESTORE_BEGIN = 'restore.begin';
 export const RESTORE_CHUNK = 'restore.chunk';
@@ -35,7 +35,7 @@ export const restoreCommands = {
 export function collectChunks(reader: StateReader, { id, chunks }: RestoreCommitBody): readonly Uint8Array[] {
   const rows = [...reader.scan(restoreChunksTable)];
   const isWhole = rows.length === chunks && rows.every((row, position) => row.RestoreID === id && row.Number === position);
-  if (!isWhole) throw new LictorError('rejected', 'another restore has begun, or chunks of this one are missing');
+  if (!isWhole) throw rejected('another restore has begun, or chunks of this one are missing');
   return rows.map((row) => row.Bytes);
 }
 

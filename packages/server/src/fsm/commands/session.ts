@@ -1,11 +1,9 @@
 import { schema, type Session, session } from '@lictor/protocol/internal';
-import { checkKey, checksTable } from '../../state/tables/checks.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { sessionCheckIds, sessionsTable } from '../../state/tables/sessions.ts';
+import { checkKey, checksTable, nodeKey, nodesTable } from '../../state/tables/catalog.ts';
+import { sessionCheckIds, sessionsTable } from '../../state/tables/kv.ts';
 import type { StateTxn } from '../../state/types.ts';
 import { destroySession, passSessionChecks } from '../sessions.ts';
-import { CommandFailure, type CommandHandlers } from '../types.ts';
-import { withoutIndexes } from '../without-indexes.ts';
+import { CommandFailure, type CommandHandlers, withoutIndexes } from '../command.ts';
 
 export const SESSION_CREATE = 'session.create';
 export const SESSION_DESTROY = 'session.destroy';

@@ -66,7 +66,7 @@ export function findGraphProblem(reader: StateReader, change: ProposedChange): s
 
 function lookUpAfter(reader: StateReader, change: ProposedChange): EntryLookup {
   const key = configEntryKey(change.kind, change.name);
-  return (kind, name) => (configEntryKey(kind, name) === key ? change.next : read(reader, kind, name));
+  return (kind, name) => (configEntryKey(kind, name) === key ? change.next : readEntryByKey(reader, kind, name));
 }
 
 /** The service itself and the services whose chains forward to it. */
@@ -116,13 +116,13 @@ export function protocolProblem(lookUp: EntryLookup, intentions: ConfigEntry): s
 
 export function mutualTlsProblem(reader: StateReader, change: ProposedChange): string | undefined {
   if (change.next?.MutualTLSMode !== PERMISSIVE) return undefined;
-  if (read(reader, change.kind, change.name)?.MutualTLSMode === PERMISSIVE) return undefined;
-  if (read(reader, 'mesh', 'mesh')?.AllowEnablingPermissiveMutualTLS === true) return undefined;
+  if (readEntryByKey(reader, change.kind, change.name)?.MutualTLSMode === PERMISSIVE) return undefined;
+  if (readEntryByKey(reader, 'mesh', 'mesh')?.AllowEnablingPermissiveMutualTLS === true) return undefined;
   return 'cannot set MutualTLSMode=permissive because AllowEnablingPermissiveMutualTLS=false in the mesh config entry';
 }
 
 function jwtProblem(reader: StateReader, intentions: ConfigEntry): string | undefined {
-  const missing = providersOf(intentions).filter((name) => read(reader, 'jwt-provider', name) === undefined);
+  const missing = providersOf(intentions).filter((name) => readEntryByKey(reader, 'jwt-provider', name) === undefined);
   if (missing.length === 0) return undefined;
   return joinProblems(missing.map((name) => `Referenced JWT Provider does not exist. Provider Name: ${name}`));
 }
@@ -150,7 +150,7 @@ function allIntentions(reader: StateReader): Iterable<ConfigEntry> {
   return reader.scan(configEntriesTable, configEntryKindPrefix('service-intentions'));
 }
 
-function read(reader: StateReader, kind: string, name: string): ConfigEntry | undefined {
+export function readEntryByKey(reader: StateReader, kind: string, name: string): ConfigEntry | undefined {
   return reader.get(configEntriesTable, configEntryKey(kind, name));
 }
 

@@ -12,7 +12,7 @@ import {
   updateSourceById,
   upsertSource,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type IntentionRequest, LictorError } from '@lictor/protocol/internal';
+import { type ConfigEntry, type IntentionRequest, rejected } from '@lictor/protocol/internal';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
@@ -59,10 +59,7 @@ export function editIntentions(reader: StateReader, edit: IntentionEdit, timeMs:
     case 'delete-exact':
       return deleteExact(reader, edit, keyOf);
     default:
-      throw new LictorError(
-        'rejected',
-        `Invalid Intention operation: ${String((edit satisfies never as { operation: unknown }).operation)}`,
-      );
+      throw rejected(`Invalid Intention operation: ${String((edit satisfies never as { operation: unknown }).operation)}`);
   }
 }
 
@@ -95,21 +92,21 @@ function refuseRepeated({ Sources: sources }: ServiceIntentions, id: string, key
   const position = sources.findIndex((source) => source.LegacyID === id);
   const name = sources[position]?.Name ?? '';
   if (!sources.some((source) => source.LegacyID !== id && keyOf(source.Name) === keyOf(name))) return;
-  throw new LictorError('rejected', `Sources[${position}] defines ${JSON.stringify(name)} more than once`);
+  throw rejected(`Sources[${position}] defines ${JSON.stringify(name)} more than once`);
 }
 
 function updateLegacy(reader: StateReader, id: string, intention: IntentionRequest, timeMs: number, keyOf: NameKey): EditOutcome {
   const previous = findIntentionsEntryById(reader, id);
   const missing = `Cannot modify non-existent intention: '${id}'`;
-  if (previous === undefined) throw new LictorError('rejected', missing);
+  if (previous === undefined) throw rejected(missing);
   if (keyOf(intention.DestinationName) !== keyOf(previous.Name)) {
-    throw new LictorError('rejected', 'Cannot modify Destination partition/namespace/name for an intention once it exists.');
+    throw rejected('Cannot modify Destination partition/namespace/name for an intention once it exists.');
   }
   const source = legacySource(intention, { id, now: toRfc3339(timeMs) });
   const edited = decodeIntentionsEntry(previous);
   checkLegacyEditAllowed(edited);
   const former = edited.Sources.find((candidate) => candidate.LegacyID === id);
-  if (former === undefined || !updateSourceById(edited, id, source)) throw new LictorError('rejected', missing);
+  if (former === undefined || !updateSourceById(edited, id, source)) throw rejected(missing);
   const outcome = finish(previous, edited, 'legacy');
   // An earlier version may have stored a name twice; such a source can still be updated as long as it keeps its name.
   if (keyOf(former.Name) !== keyOf(source.Name)) refuseRepeated(edited, id, keyOf);
@@ -119,10 +116,10 @@ function updateLegacy(reader: StateReader, id: string, intention: IntentionReque
 function deleteLegacy(reader: StateReader, id: string): EditOutcome {
   const previous = findIntentionsEntryById(reader, id);
   const missing = `Cannot delete non-existent intention: '${id}'`;
-  if (previous === undefined) throw new LictorError('rejected', missing);
+  if (previous === undefined) throw rejected(missing);
   const edited = decodeIntentionsEntry(previous);
   checkLegacyEditAllowed(edited);
-  if (!deleteSourceById(edited, id)) throw new LictorError('rejected', missing);
+  if (!deleteSourceById(edited, id)) throw rejected(missing);
   return finish(previous, edited, 'legacy');
 }
 

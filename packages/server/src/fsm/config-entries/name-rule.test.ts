@@ -8,7 +8,7 @@ import { createEndpointHarness, type EndpointHarness } from '../../testing/endpo
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { CONFIG_ENTRY_APPLY } from '../commands/config-entry.ts';
 import { INTENTION_APPLY } from '../commands/intention.ts';
-import { encodeSnapshot } from '../snapshot/index.ts';
+import { encodeSnapshot } from '../snapshot/encode.ts';
 
 const reads = createIntentionReads('allow');
 let server: EndpointHarness;

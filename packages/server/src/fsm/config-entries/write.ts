@@ -1,9 +1,9 @@
 import { type ConfigEntry, foldName } from '@lictor/protocol/internal';
 import { configEntriesTable, configEntryKey, configEntryName } from '../../state/tables/config-entries.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
-import { sameContent } from '../catalog/same-content.ts';
+import { sameContent } from '../catalog/rows.ts';
 import { assignVirtualIp, holdsVirtualIp, releaseVirtualIp } from '../catalog/virtual-ips.ts';
-import { CommandFailure } from '../types.ts';
+import { CommandFailure } from '../command.ts';
 import { findGraphProblem } from './graph.ts';
 import type { NameKey } from './name-rule.ts';
 

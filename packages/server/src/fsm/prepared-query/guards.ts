@@ -1,5 +1,5 @@
 import { type PreparedQueryDefinition, preparedQueryDefinition, schema } from '@lictor/protocol/internal';
-import { withoutIndexes } from '../without-indexes.ts';
+import { withoutIndexes } from '../command.ts';
 
 /**
  * Limits for prepared queries. Consul has none. They are far above what a query needs and bound the state, because queries without a name

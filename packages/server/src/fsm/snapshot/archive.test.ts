@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { StateStore } from '../../state/store.ts';
 import { checkSnapshot, consumeArchive, createMeta, readArchive, verifyArchive, writeArchive } from './archive.ts';
-import { encodeSnapshot } from './index.ts';
+import { encodeSnapshot } from './encode.ts';
 
 const MIB = 1024 ** 2;
 const clock = new FakeClock();

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { runToEnd, type Steps } from '@lictor/base';
-import { LictorError, type RaftIndex, schema } from '@lictor/protocol/internal';
+import { LictorError, type RaftIndex, rejected, schema } from '@lictor/protocol/internal';
 import { encodeMsgpack } from '../../msgpack/codec.ts';
 import { TableLoader } from '../../state/table-loader.ts';
 import type { TableState } from '../../state/table-state.ts';
@@ -224,7 +224,7 @@ function addRow({ name, loader, isRow }: OpenTable, row: RaftIndex): void {
 }
 
 function damaged(why: string): LictorError {
-  return new LictorError('rejected', `failed to restore snapshot: ${why}`);
+  return rejected(`failed to restore snapshot: ${why}`);
 }
 
 const { guard, integer, list, object, optional, record: recordOf, string, unknown } = schema;

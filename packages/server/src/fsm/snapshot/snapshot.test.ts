@@ -12,8 +12,9 @@ import { kvTable } from '../../state/tables/kv.ts';
 import { createTestStore, type TestStore } from '../../testing/index.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { COMMAND_HANDLERS } from '../commands/index.ts';
+import { SnapshotDecoder } from './decode.ts';
+import { encodeSnapshot } from './encode.ts';
 import { endRecord, MAX_RECORD_BYTES, RECORD_TYPES, SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from './format.ts';
-import { encodeSnapshot, SnapshotDecoder } from './index.ts';
 
 const kvWrite = fc.record({
   operation: fc.constantFrom<KvOperation>('set', 'delete', 'delete-tree', 'cas'),

@@ -2,7 +2,7 @@ import type { Steps } from '@lictor/base';
 import { apiGatewayConfig, type IngressPlace } from '@lictor/mesh/internal';
 import { foldName, type ServiceSummary } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
-import { servicesTable } from '../../state/tables/services.ts';
+import { servicesTable } from '../../state/tables/catalog.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { edgeEntriesOf } from '../edge-gateways.ts';

@@ -7,8 +7,7 @@ import {
   type ListedService,
   type ServiceSummary,
 } from '@lictor/protocol/internal';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import type { ServiceRow } from '../../state/tables/services.ts';
+import { nodeKey, nodesTable, type ServiceRow } from '../../state/tables/catalog.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
 import { createCheckLookup } from '../instances.ts';

@@ -1,20 +1,30 @@
-import type { Steps } from '@lictor/base';
-import { EDGE_KINDS, foldName, type ServiceTopology, type TopologyKind, type TopologyNeighbour } from '@lictor/protocol/internal';
+import { flatMapInSteps, type Steps } from '@lictor/base';
+import type { Decision } from '@lictor/mesh/internal';
+import {
+  type DeclaredUpstream,
+  EDGE_KINDS,
+  foldName,
+  type GraphedService,
+  type ServiceTopology,
+  type TopologyKind,
+  type TopologyNeighbour,
+} from '@lictor/protocol/internal';
 import { protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
+import { meshServiceOf, servicesTable } from '../../state/tables/catalog.ts';
 import { CHAIN_KINDS, configEntriesTable, objectsOf } from '../../state/tables/config-entries.ts';
-import { meshServiceOf, type ServiceRow, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
+import { type IntentionRules, localUpstreams, visitDeclaredCalls } from '../declared-upstreams.ts';
 import { findServicesBehind } from './gateways.ts';
 import { emptyTally, summarize, tallyServices } from './tally.ts';
 
-type Verdict = TopologyNeighbour['Intention'];
+type IntentionSummary = TopologyNeighbour['Intention'];
 
 export interface TopologyQuery {
   readonly service: string;
   readonly kind: TopologyKind;
-  readonly decide: (source: string, destination: string) => Verdict;
+  readonly decide: (source: string, destination: string) => IntentionSummary;
 }
 
 /** How a service reaches others. All names in this file are folded. */
@@ -25,6 +35,9 @@ interface Caller {
   dialsAny: boolean;
   isGateway: boolean;
 }
+
+/** The keys of an instance's metadata that name its namespace. The controller for Kubernetes writes the first. */
+const NAMESPACE_KEYS = ['k8s-namespace', 'namespace'];
 
 /** The neighbours of a service in this datacenter that the caller may read. */
 export function* findTopology(reader: StateReader, query: TopologyQuery, context: ReadContext): Steps<ServiceTopology> {
@@ -72,13 +85,6 @@ function* findCallers(reader: StateReader, datacenter: string): Steps<ReadonlyMa
   return callers;
 }
 
-/** The names of a sidecar's upstreams that are services of this datacenter. */
-export function localUpstreams({ Proxy }: ServiceRow, datacenter: string): readonly string[] {
-  return Proxy.Upstreams.flatMap(({ DestinationType, DestinationPeer, DestinationName, Datacenter }) =>
-    DestinationType === 'prepared_query' || DestinationPeer || (Datacenter || datacenter) !== datacenter ? [] : DestinationName,
-  );
-}
-
 /**
  * Describes a neighbour. The list is empty when the neighbour cannot be called, is hidden by ACLs, or has neither instances nor routing
  * entries.
@@ -87,7 +93,7 @@ function* describe(
   reader: StateReader,
   name: string,
   isDeclared: boolean,
-  Intention: Verdict,
+  Intention: IntentionSummary,
   context: ReadContext,
 ): Steps<TopologyNeighbour[]> {
   if (!(isDeclared || Intention.Allowed || Intention.HasPermissions) || isHidden(context, 'service', name)) return [];
@@ -99,7 +105,7 @@ function* describe(
   return [{ ...summarize(emptyTally(routing.Name)), Datacenter: context.datacenter, Source: 'routing-config', Intention }];
 }
 
-function sourceOf({ HasExact, DefaultAllow }: Verdict): TopologyNeighbour['Source'] {
+function sourceOf({ HasExact, DefaultAllow }: IntentionSummary): TopologyNeighbour['Source'] {
   if (HasExact) return 'specific-intention';
   return DefaultAllow ? 'default-allow' : 'wildcard-intention';
 }
@@ -113,4 +119,40 @@ function protocolFor(reader: StateReader, { service, kind }: TopologyQuery): str
     objectsOf(readConfigEntry(reader, kind, service)?.Listeners).map(({ Protocol }) => String(Protocol)),
   );
   return others.length === 0 ? first : 'tcp';
+}
+
+/** The declared upstreams of the whole datacenter, as far as the caller may read both of their ends. */
+export function* findServiceGraph(reader: StateReader, rules: IntentionRules, context: ReadContext): Steps<GraphedService[]> {
+  // Several upstreams of a service may lead to one destination.
+  const upstreams = new Map<string, Map<string, DeclaredUpstream>>();
+  yield* visitDeclaredCalls(reader, rules, ({ source, destination: Name, decision }) => {
+    if (isHidden(context, 'service', source) || isHidden(context, 'service', Name)) return;
+    const upstream = { Name, ...(context.authorizer.allows('intention', Name, 'read') && { Verdict: verdictOf(decision) }) };
+    upstreams.set(source, (upstreams.get(source) ?? new Map<string, DeclaredUpstream>()).set(foldName(Name), upstream));
+  });
+  const namespaces = yield* findNamespaces(reader, context);
+  return yield* flatMapInSteps([...new Set([...upstreams.keys(), ...namespaces.keys()])], (Name) => {
+    const Namespace = namespaces.get(Name);
+    return [{ Name, ...(Namespace !== undefined && { Namespace }), Upstreams: [...(upstreams.get(Name)?.values() ?? [])] }];
+  });
+}
+
+function verdictOf({ verdict, shadowVerdict, layer }: Decision): NonNullable<DeclaredUpstream['Verdict']> {
+  if (layer === 'L7') return 'permissions';
+  if (shadowVerdict === 'deny') return 'audited';
+  return verdict === 'allow' ? 'allowed' : 'denied';
+}
+
+/** A service whose instances disagree gets the namespace of the first. */
+function* findNamespaces(reader: StateReader, context: ReadContext): Steps<ReadonlyMap<string, string>> {
+  const namespaces = new Map<string, string>();
+  for (const row of reader.scan(servicesTable)) {
+    yield;
+    const service = meshServiceOf(row) || row.Service;
+    const namespace = NAMESPACE_KEYS.map((key) => row.Meta?.[key]).find(Boolean);
+    if (namespace === undefined || namespaces.has(service)) continue;
+    const isReadable = !isHidden(context, 'node', row.Node) && ![service, row.Service].some((name) => isHidden(context, 'service', name));
+    if (isReadable) namespaces.set(service, namespace);
+  }
+  return namespaces;
 }

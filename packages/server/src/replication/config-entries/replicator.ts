@@ -1,16 +1,11 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type CallOptions, type ConfigEntryId, LictorError, type Secret, UnknownMethodError } from '@lictor/protocol/internal';
-import {
-  applyReplicatedEntries,
-  CONFIG_ENTRY_REPLICATE,
-  type ConfigEntryReplicateBody,
-} from '../../fsm/commands/config-entry-replication.ts';
+import { type CallOptions, type ConfigEntryId, LictorError, rejected, type Secret, UnknownMethodError } from '@lictor/protocol/internal';
+import { applyReplicatedEntries, CONFIG_ENTRY_REPLICATE, type ConfigEntryReplicateBody } from '../../fsm/commands/config-entry.ts';
 import { hasFeature } from '../../fsm/features.ts';
 import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
 import type { StateStore } from '../../state/store.ts';
-import { createBatchPacer, fetchRows } from '../batches.ts';
+import { createBatchPacer, fetchRows, inBatches } from '../batches.ts';
 import { MAX_ROUND_WAIT_MS, type Replication, ReplicationLoop, type ReplicatorDeps, type RoundResult } from '../loop.ts';
-import { applyAccepted, type RefusedChange } from './apply-changes.ts';
 import { compareEntries, copyOfEntry, replicatedEntries } from './entries.ts';
 
 export interface ConfigReplicatorDeps extends ReplicatorDeps {
@@ -27,6 +22,17 @@ export interface ConfigReplication {
 /** How soon refused changes are tried again. The primary's answer cannot tell that the local entry which blocked them has changed. */
 const REFUSED_RETRY_MS = 10_000;
 const MAX_NAMED_REFUSALS = 5;
+
+/** Applies all of the changes or none. @returns why this datacenter refuses them, or undefined when they were applied */
+export type TryChanges = (changes: readonly EntryChange[]) => Promise<string | undefined>;
+
+export interface RefusedChange {
+  readonly change: EntryChange;
+  readonly problem: string;
+}
+
+/** The most entries that the primary can have changed in one step, by `config apply`. */
+const MAX_JOINT_CHANGES = 1000;
 
 export function createConfigReplication(primaryDatacenter: string, deps: ConfigReplicatorDeps): ConfigReplication {
   return { primaryDatacenter, loop: new ReplicationLoop(new ConfigReplicator(primaryDatacenter, deps), deps) };
@@ -49,7 +55,7 @@ class ConfigReplicator implements Replication {
   async round(knownIndex: number, token: Secret, signal: AbortSignal): Promise<RoundResult> {
     const { clock, server } = this.#deps;
     if (!hasFeature(this.#deps.reader(), 'config-entry-replication'))
-      throw new LictorError('rejected', 'Config entries are replicated once all servers run a version that can do it');
+      throw rejected('Config entries are replicated once all servers run a version that can do it');
     const options = { token, signal, datacenter: this.#primary };
     const query = { minIndex: knownIndex, maxWaitMs: this.#maxWaitMs };
     const remote = await server.call('ConfigEntry.ReplicaList', { knownIndex }, { ...options, query }).catch(explainOldPrimary);
@@ -95,7 +101,7 @@ class ConfigReplicator implements Replication {
 
 function explainOldPrimary(thrown: unknown): never {
   if (!(thrown instanceof UnknownMethodError)) throw thrown;
-  throw new LictorError('rejected', 'the servers of the primary datacenter run a version that cannot replicate config entries');
+  throw rejected('the servers of the primary datacenter run a version that cannot replicate config entries');
 }
 
 function describeRefusals(refused: readonly RefusedChange[]): LictorError {
@@ -103,5 +109,35 @@ function describeRefusals(refused: readonly RefusedChange[]): LictorError {
     .slice(0, MAX_NAMED_REFUSALS)
     .map(({ change: { kind, name, next }, problem }) => `cannot ${next === undefined ? 'delete' : 'write'} ${kind}/${name}: ${problem}`);
   const more = refused.length > named.length ? [`and ${refused.length - named.length} more`] : [];
-  return new LictorError('rejected', [...named, ...more].join('; '));
+  return rejected([...named, ...more].join('; '));
+}
+
+/**
+ * Applies as many changes as this datacenter accepts, and returns the others. Every state on the way is valid.
+ *
+ * 1. Whole batches come first, so that what the primary has changed in one small step is one step here too.
+ * 2. The changes of refused batches are tried singly for as long as one succeeds, because each may have waited for another.
+ * 3. The rest is tried together, because some changes are valid only as a group, such as a new protocol for a router and its destination.
+ */
+async function applyAccepted(changes: readonly EntryChange[], tryChanges: TryChanges): Promise<readonly RefusedChange[]> {
+  let refused: RefusedChange[] = [];
+  for await (const batch of inBatches(changes)) {
+    const problem = await tryChanges(batch);
+    if (problem !== undefined) refused.push(...batch.map((change) => ({ change, problem })));
+  }
+  for (let before = Infinity; refused.length > 0 && refused.length < before; ) {
+    before = refused.length;
+    refused = await trySingly(refused, tryChanges);
+  }
+  if (refused.length < 2 || refused.length > MAX_JOINT_CHANGES) return refused;
+  return (await tryChanges(refused.map(({ change }) => change))) === undefined ? [] : refused;
+}
+
+async function trySingly(pending: readonly RefusedChange[], tryChanges: TryChanges): Promise<RefusedChange[]> {
+  const refused: RefusedChange[] = [];
+  for (const { change } of pending) {
+    const problem = await tryChanges([change]);
+    if (problem !== undefined) refused.push({ change, problem });
+  }
+  return refused;
 }

@@ -1,8 +1,8 @@
 import { maybeParseSpiffeId, parseCsr } from '@lictor/pki/internal';
-import { type IssuedCert, LictorError, type SignedAgentCert } from '@lictor/protocol/internal';
+import { type IssuedCert, LictorError, rejected, type SignedAgentCert } from '@lictor/protocol/internal';
 import { fromPkiError } from '../../connect-ca/errors.ts';
 import type { StateReader } from '../../state/types.ts';
-import type { WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { WriteEndpoints } from '../types.ts';
 import { type CaOperations, liveAuthorizerOf, readPublicRoots, requireEnabled } from './connect-ca.ts';
 
 /** The server's settings for agents that request their first certificate. */
@@ -16,14 +16,15 @@ export interface AutoEncryptServices {
 
 /** `ca` is null when `connect.enabled` is false. */
 export function createAutoEncryptWrites(ca: CaOperations | null, services: AutoEncryptServices) {
-  const sign: WriteEndpoint<'AutoEncrypt.Sign'> = async ({ csr, datacenter }, context) => {
-    requireEnabled(ca !== null);
-    requireAllowed(services.isAllowed, datacenter, context.datacenter);
-    requireAgents(csr);
-    const { index, value } = await ca.sign(csr, liveAuthorizerOf(context));
-    return { index, value: toSignedAgentCert(value, context.reader(), services) };
-  };
-  return { 'AutoEncrypt.Sign': sign } satisfies WriteEndpoints;
+  return {
+    'AutoEncrypt.Sign': async ({ csr, datacenter }, context) => {
+      requireEnabled(ca !== null);
+      requireAllowed(services.isAllowed, datacenter, context.datacenter);
+      requireAgents(csr);
+      const { index, value } = await ca.sign(csr, liveAuthorizerOf(context));
+      return { index, value: toSignedAgentCert(value, context.reader(), services) };
+    },
+  } satisfies WriteEndpoints;
 }
 
 export function toSignedAgentCert(issued: IssuedCert, reader: StateReader, services: AutoEncryptServices): SignedAgentCert {
@@ -58,7 +59,7 @@ function urisOf(csr: string): readonly string[] {
 
 /** @throws LictorError with Consul's message */
 export function requireAllowed(isAllowed: boolean, theirs: string, own: string): void {
-  if (!isAllowed) throw new LictorError('rejected', 'AutoEncrypt.AllowTLS must be enabled in order to use this endpoint');
+  if (!isAllowed) throw rejected('AutoEncrypt.AllowTLS must be enabled in order to use this endpoint');
   requireDatacenter(theirs, own);
 }
 
@@ -66,8 +67,5 @@ export function requireAllowed(isAllowed: boolean, theirs: string, own: string):
 export function requireDatacenter(theirs: string, own: string): void {
   if (theirs === own) return;
   // A certificate is valid in one datacenter only, so the client's configuration must be wrong.
-  throw new LictorError(
-    'rejected',
-    `mismatched datacenter (client_dc='${theirs}' server_dc='${own}'); check client has same datacenter set as servers`,
-  );
+  throw rejected(`mismatched datacenter (client_dc='${theirs}' server_dc='${own}'); check client has same datacenter set as servers`);
 }

@@ -1,10 +1,9 @@
 import type { Authorizer } from '@lictor/mesh/internal';
 import type { AddressOwner } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { virtualIpsTable } from '../../state/tables/virtual-ips.ts';
+import { virtualIpsTable } from '../../state/tables/catalog.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
-import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
-import { catalogWrites } from './catalog.ts';
+import { catalogReads, catalogWrites } from './catalog.ts';
 import { configEntryWrites } from './config-entry.ts';
 
 let server: EndpointHarness;
@@ -26,7 +25,7 @@ function limited(...rules: string[]): Authorizer {
 
 describe('Catalog.AddressOwner', () => {
   const owner = (address: string, authorizer?: Authorizer): AddressOwner | null =>
-    server.read('Catalog.AddressOwner', catalogAddressReads['Catalog.AddressOwner'], { address }, authorizer).value;
+    server.read('Catalog.AddressOwner', catalogReads['Catalog.AddressOwner'], { address }, authorizer).value;
 
   it('returns the node with that address, else the service with an instance there', async () => {
     await register({ Node: 'n1', Address: '10.0.0.1', Service: { Service: 'web', Address: '10.0.0.1' } });
@@ -53,7 +52,7 @@ describe('Catalog.AddressOwner', () => {
     await register({ Node: 'n1', Address: '10.0.0.1', Service: { Service: 'db', Address: '10.0.0.1' } });
     expect(owner('10.0.0.1', limited('service:db:read'))).toBeNull();
     expect(owner('10.0.0.1', limited('node:n1:read'))).toEqual({ kind: 'node', name: 'n1' });
-    const denied = server.read('Catalog.AddressOwner', catalogAddressReads['Catalog.AddressOwner'], { address: '10.0.0.1' }, limited());
+    const denied = server.read('Catalog.AddressOwner', catalogReads['Catalog.AddressOwner'], { address: '10.0.0.1' }, limited());
     expect(denied).toMatchObject({ value: null, isFiltered: true });
   });
 });
@@ -65,12 +64,12 @@ describe('Catalog.StrictServices', () => {
     await write({ Kind: 'service-defaults', Name: 'api', Protocol: 'grpc' });
     await write({ Kind: 'service-defaults', Name: 'db' });
     await write({ Kind: 'service-defaults', Name: 'old', MutualTLSMode: 'permissive' });
-    await server.call('Catalog.AssignManualIps', catalogAddressWrites['Catalog.AssignManualIps'], {
+    await server.call('Catalog.AssignManualIps', catalogWrites['Catalog.AssignManualIps'], {
       service: 'db',
       addresses: ['10.96.0.1'],
     });
     const list = (authorizer?: Authorizer) =>
-      server.read('Catalog.StrictServices', catalogAddressReads['Catalog.StrictServices'], {}, authorizer).value;
+      server.read('Catalog.StrictServices', catalogReads['Catalog.StrictServices'], {}, authorizer).value;
     expect(list()).toEqual([
       { Name: 'api', IsHttp: true, VirtualIP: '240.0.0.1', ManualVirtualIPs: [] },
       { Name: 'db', IsHttp: false, VirtualIP: '240.0.0.2', ManualVirtualIPs: ['10.96.0.1'] },
@@ -83,19 +82,15 @@ describe('Catalog.StrictServices', () => {
     const Proxy = { DestinationServiceName: 'Db' };
     await register({ Node: 'n1', Service: { ...direct, Service: 'p', Kind: 'connect-proxy', Proxy, TaggedAddresses: { direct } } });
     const at = (port: number, authorizer?: Authorizer) =>
-      server.read(
-        'Catalog.StrictServices',
-        catalogAddressReads['Catalog.StrictServices'],
-        { at: { address: direct.Address, port } },
-        authorizer,
-      ).value;
+      server.read('Catalog.StrictServices', catalogReads['Catalog.StrictServices'], { at: { address: direct.Address, port } }, authorizer)
+        .value;
     expect([at(5432), at(80), at(5432, limited('service:Db:read'))]).toMatchObject([[{ Name: 'Db' }], [], []]);
   });
 });
 
 describe('Catalog.VirtualIp', () => {
   const address = (service: string, authorizer?: Authorizer): string =>
-    server.read('Catalog.VirtualIp', catalogAddressReads['Catalog.VirtualIp'], { service }, authorizer).value;
+    server.read('Catalog.VirtualIp', catalogReads['Catalog.VirtualIp'], { service }, authorizer).value;
 
   it('returns an address for services in the mesh and for those with only a config entry', async () => {
     await register({ Node: 'n1', Service: { Service: 'native', Port: 1, Connect: { Native: true } } });
@@ -112,7 +107,7 @@ describe('Catalog.VirtualIp', () => {
 
 describe('manual virtual IPs', () => {
   const assign = (service: string, addresses: readonly string[], authorizer?: Authorizer) =>
-    server.call('Catalog.AssignManualIps', catalogAddressWrites['Catalog.AssignManualIps'], { service, addresses }, authorizer);
+    server.call('Catalog.AssignManualIps', catalogWrites['Catalog.AssignManualIps'], { service, addresses }, authorizer);
   const manualIps = () => Object.fromEntries([...server.reader().scan(virtualIpsTable)].map((row) => [row.Service, row.ManualIps]));
 
   beforeEach(async () => {

@@ -10,6 +10,7 @@ import {
   type RegisterCheck,
   type RegisterRequest,
   type RegisterService,
+  rejected,
   schema,
   type ServiceKind,
 } from '@lictor/protocol/internal';
@@ -18,9 +19,7 @@ import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';
 import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
 import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
-import { checkKey, checksTable } from '../../state/tables/checks.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
-import { serviceKey, servicesTable } from '../../state/tables/services.ts';
+import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import type { WriteContext, WriteEndpoint } from '../types.ts';
 import { assertNode, assertService } from './shared/validate.ts';
 
@@ -42,7 +41,7 @@ function toRegisterBody(request: RegisterRequest, datacenter: string): RegisterB
   if (isElsewhere) throw new LictorError('no-path-to-datacenter', 'No path to datacenter');
   assertNode(request);
   if (request.Address === '' && !request.SkipNodeUpdate) {
-    throw new LictorError('rejected', 'Must provide address if SkipNodeUpdate is not set');
+    throw rejected('Must provide address if SkipNodeUpdate is not set');
   }
   const service = request.Service === undefined ? undefined : toNodeService(request.Service);
   if (service !== undefined) assertService(service);
@@ -69,7 +68,7 @@ function toServiceFields(service: NodeService): ServiceFields {
 function refusePeers(request: RegisterRequest): void {
   const parts = [request, request.Service, request.Check, ...request.Checks];
   if (parts.some((part) => part !== undefined && part.PeerName !== '')) {
-    throw new LictorError('rejected', 'cannot register requests with PeerName in them');
+    throw rejected('cannot register requests with PeerName in them');
   }
 }
 
@@ -142,13 +141,13 @@ function isChanged(known: Node, node: NodeFields): boolean {
 function authorizeCheck(check: HealthCheck, body: RegisterBody, context: WriteContext): void {
   const node = body.node.Node;
   if (check.Node.toLowerCase() !== node.toLowerCase()) {
-    throw new LictorError('rejected', `Node '${check.Node}' for check '${check.CheckID}' doesn't match register request node '${node}'`);
+    throw rejected(`Node '${check.Node}' for check '${check.CheckID}' doesn't match register request node '${node}'`);
   }
   if (check.ServiceID === '') return requireAccess(context.authorizer, 'node', node, 'write');
   if (body.service?.ID === check.ServiceID) return;
   const other = context.reader().get(servicesTable, serviceKey(node, check.ServiceID));
   if (other === undefined) {
-    throw new LictorError('rejected', `Unknown service ID '${check.ServiceID}' for check ID '${check.CheckID}'`);
+    throw rejected(`Unknown service ID '${check.ServiceID}' for check ID '${check.CheckID}'`);
   }
   requireAccess(context.authorizer, 'service', other.Service, 'write');
 }

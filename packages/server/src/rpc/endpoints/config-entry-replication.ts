@@ -2,7 +2,7 @@ import { type Authorizer, checkConfigEntryKind, requireAccess, requireAccessBelo
 import {
   type ConfigEntry,
   type ConfigEntryId,
-  LictorError,
+  rejected,
   type RpcRequest,
   type RpcValue,
   type ServerRpc,
@@ -14,8 +14,7 @@ import { isReplicatedKind, replicatedEntries } from '../../replication/config-en
 import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
 import { NO_PROGRESS } from '../../replication/loop.ts';
 import type { AsyncReadEndpoints, ReadEndpoints, WriteContext, WriteEndpoint } from '../types.ts';
-import { parseBatch } from './config-entry-batch.ts';
-import { authorizeEntryWrite, parseAuthorizedEntry } from './config-entry.ts';
+import { authorizeEntryWrite, parseAuthorizedEntry, parseBatch } from './config-entry.ts';
 
 type ConfigWrite = 'ConfigEntry.Apply' | 'ConfigEntry.Delete' | 'ConfigEntry.ApplyBatch';
 type ConfigWrites = { readonly [M in ConfigWrite]: WriteEndpoint<M> };
@@ -144,19 +143,13 @@ class PrimaryEntries {
   refuseLocalKind({ Kind, Name }: ConfigEntry): void {
     if (isReplicatedKind(Kind)) return;
     const primary = this.#replication.primaryDatacenter;
-    throw new LictorError(
-      'rejected',
-      `${Kind}/${Name} stays in this datacenter, and other entries of the batch go to ${primary}: write two batches`,
-    );
+    throw rejected(`${Kind}/${Name} stays in this datacenter, and other entries of the batch go to ${primary}: write two batches`);
   }
 
   refuseAuditMode({ AuditIntentions }: ConfigEntry): void {
     if (AuditIntentions !== true) return;
     const primary = this.#replication.primaryDatacenter;
-    throw new LictorError(
-      'rejected',
-      `The mesh entry belongs to ${primary}, so AuditIntentions would apply there: audit single destinations here`,
-    );
+    throw rejected(`The mesh entry belongs to ${primary}, so AuditIntentions would apply there: audit single destinations here`);
   }
 }
 

@@ -1,36 +1,51 @@
 import {
   type AclRequirement,
+  apiGatewayConfig,
   type Authorizer,
   checkConfigEntryKind,
+  compileChain,
   configEntryAcl,
+  ingressGatewayConfig,
+  type IngressPlace,
   isAuthorised,
   parseConfigEntry,
   permissionDenied,
+  READABLE_BY_GATEWAY,
   requireAccess,
   unobserved,
   validateExtensions,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type ConfigEntryKind, LictorError, WILDCARD } from '@lictor/protocol/internal';
+import { type ConfigEntry, type ConfigEntryChange, type ConfigEntryKind, LictorError, rejected, WILDCARD } from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
+import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import {
+  applyBatch,
   CONFIG_ENTRY_APPLY,
+  CONFIG_ENTRY_BATCH,
   CONFIG_ENTRY_DELETE,
   type ConfigEntryApplyBody,
   type ConfigEntryDeleteBody,
 } from '../../fsm/commands/config-entry.ts';
 import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
+import { hasFeature } from '../../fsm/features.ts';
 import { visible } from '../../queries/acl.ts';
 import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
+import { edgeEntriesOf } from '../../queries/edge-gateways.ts';
 import { requireFeaturesOf } from '../../queries/entry-features.ts';
-import { chainLinksOf, configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
-import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import { findGatewayServices } from '../../queries/gateway-links.ts';
+import type { StateStore } from '../../state/store.ts';
+import { virtualIpKey, virtualIpsTable } from '../../state/tables/catalog.ts';
+import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
+import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import { readTrustDomain, requireEnabled } from './connect-ca.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { measure } from './shared/wrappers.ts';
 
 /** An Enterprise kind. Consul's community edition answers reads of it with an empty result. */
 const SAMENESS_GROUP = 'sameness-group';
+const MAX_BATCH_ENTRIES = 1000;
 
 /** Writes one entry. Writing an unchanged entry succeeds without a log entry. */
 const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
@@ -67,30 +82,25 @@ const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => 
   return { index, value: result };
 };
 
-const get: ReadEndpoint<'ConfigEntry.Get'> = (reader, request, context) => {
-  if (request.kind === SAMENESS_GROUP) return readConfigEntry(reader, SAMENESS_GROUP, request.name) ?? null;
-  const kind = checkConfigEntryKind(request.kind);
-  authorizeEntryRead(context.authorizer, { Kind: kind, Name: request.name });
-  return readConfigEntry(reader, kind, request.name) ?? null;
-};
-
-/** Lists the entries of one kind; an empty kind lists all entries. */
-const list: ReadEndpoint<'ConfigEntry.List'> = (reader, request, context) => {
-  const isAll = request.kind === '';
-  if (!isAll && request.kind !== SAMENESS_GROUP) checkConfigEntryKind(request.kind);
-  const matches = filterFor(request.kind, request.filter);
-  const entries = [...reader.scan(configEntriesTable, isAll ? '' : configEntryKindPrefix(request.kind))];
-  const mayRead = (entry: ConfigEntry): boolean => isAuthorised(context.authorizer, configEntryAcl(entry.Kind, entry.Name).read);
-  return visible(context, entries, mayRead).filter(matches);
-};
-
-const resolveServiceConfig: ReadEndpoint<'ConfigEntry.ResolveServiceConfig'> = (reader, { service, upstreams, mode }) =>
-  resolveConfigOf(reader, service, upstreams, mode);
-
 export const configEntryReads = {
-  'ConfigEntry.Get': get,
-  'ConfigEntry.List': list,
-  'ConfigEntry.ResolveServiceConfig': resolveServiceConfig,
+  'ConfigEntry.Get': (reader, request, context) => {
+    if (request.kind === SAMENESS_GROUP) return readConfigEntry(reader, SAMENESS_GROUP, request.name) ?? null;
+    const kind = checkConfigEntryKind(request.kind);
+    authorizeEntryRead(context.authorizer, { Kind: kind, Name: request.name });
+    return readConfigEntry(reader, kind, request.name) ?? null;
+  },
+
+  /** Lists the entries of one kind; an empty kind lists all entries. */
+  'ConfigEntry.List': (reader, request, context) => {
+    const isAll = request.kind === '';
+    if (!isAll && request.kind !== SAMENESS_GROUP) checkConfigEntryKind(request.kind);
+    const matches = filterFor(request.kind, request.filter);
+    const entries = [...reader.scan(configEntriesTable, isAll ? '' : configEntryKindPrefix(request.kind))];
+    const mayRead = (entry: ConfigEntry): boolean => isAuthorised(context.authorizer, configEntryAcl(entry.Kind, entry.Name).read);
+    return visible(context, entries, mayRead).filter(matches);
+  },
+
+  'ConfigEntry.ResolveServiceConfig': (reader, { service, upstreams, mode }) => resolveConfigOf(reader, service, upstreams, mode),
 } satisfies ReadEndpoints;
 
 export const configEntryWrites = {
@@ -112,7 +122,7 @@ export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, a
   return entry;
 }
 
-export function authorizeEntryRead(authorizer: Authorizer, { Kind, Name }: Pick<ConfigEntry, 'Kind' | 'Name'>): void {
+function authorizeEntryRead(authorizer: Authorizer, { Kind, Name }: Pick<ConfigEntry, 'Kind' | 'Name'>): void {
   authorizeAny(authorizer, configEntryAcl(Kind, Name).read);
 }
 
@@ -124,7 +134,7 @@ export function authorizeEntryWrite(authorizer: Authorizer, { Kind, Name }: Pick
  * Rejects changes after which a discovery chain would not compile.
  * @throws LictorError with Consul's message, and a second line that lists the conflicting entries
  */
-export function refuseBrokenChains(changes: readonly EntryChange[], context: WriteContext): void {
+function refuseBrokenChains(changes: readonly EntryChange[], context: WriteContext): void {
   const conflict = findChainConflict(context.reader(), changes, context.datacenter);
   if (conflict === undefined) return;
   const rules = unobserved(context.authorizer);
@@ -132,7 +142,7 @@ export function refuseBrokenChains(changes: readonly EntryChange[], context: Wri
     ({ Kind, Name }) => `${Kind}/${isAuthorised(rules, configEntryAcl(Kind, Name).read) ? Name : '<hidden>'}`,
   );
   const advice = names.length === 0 ? '' : `\nChange or delete these entries first, in this order: ${names.join(', ')}`;
-  throw new LictorError('rejected', conflict.problem + advice);
+  throw rejected(conflict.problem + advice);
 }
 
 /** Whether the compare-and-set would apply. If not, the chains are not checked, because the answer must be `false` and not an error. */
@@ -143,7 +153,7 @@ function matchesCas(existing: ConfigEntry | undefined, cas: number | undefined):
 function filterFor(kind: string, filter: string | undefined): (entry: ConfigEntry) => boolean {
   if (filter === undefined || filter === '') return () => true;
   const filterable: ConfigEntryKind = 'service-defaults';
-  if (kind !== filterable) throw new LictorError('rejected', `filtering not supported for config entry kind=${kind}`);
+  if (kind !== filterable) throw rejected(`filtering not supported for config entry kind=${kind}`);
   return configEntryFilter(filter);
 }
 
@@ -152,4 +162,90 @@ function authorizeAny(authorizer: Authorizer, requirements: readonly AclRequirem
   if (isAuthorised(authorizer, requirements)) return;
   const [first] = requirements;
   throw permissionDenied(authorizer, { resource: 'operator', segment: '', access: 'write', ...first });
+}
+
+export function createDiscoveryChainReads(isConnectEnabled: boolean) {
+  return {
+    'DiscoveryChain.Get': (reader, { service, compileDatacenter, overrides }, context) => {
+      requireEnabled(isConnectEnabled);
+      const chain = compileChain({
+        service,
+        datacenter: compileDatacenter || context.datacenter,
+        trustDomain: readTrustDomain(reader),
+        overrides,
+        lookUp: (kind, name) => readConfigEntry(reader, kind, name),
+      });
+      const address = virtualIpOf(reader, service);
+      if (address === undefined) return chain;
+      return { ...chain, AutoVirtualIPs: [address], ManualVirtualIPs: reader.get(virtualIpsTable, virtualIpKey(service))?.ManualIps ?? [] };
+    },
+  } satisfies ReadEndpoints;
+}
+
+export function createEdgeGatewayReads(place: IngressPlace) {
+  return {
+    'ConfigEntry.ResolveEdgeGateway': (reader, { kind, name }, context) => {
+      const { authorizer } = context;
+      requireAccess(authorizer, 'service', name, 'write');
+      const entry = readConfigEntry(reader, kind, name);
+      if (entry === undefined)
+        return { Listeners: [], Upstreams: [], DnsNames: [], Problems: [`there is no config entry ${kind}/${name}`] };
+      if (kind === 'api-gateway') {
+        // The answer contains routes and private keys, whose own config entries need this permission.
+        if (entry.Meta?.[READABLE_BY_GATEWAY] !== 'true') requireAccess(authorizer, 'mesh', '', 'read');
+        return apiGatewayConfig(entry, edgeEntriesOf(reader));
+      }
+      const links = visible(context, findGatewayServices(reader, name), ({ Service }) =>
+        authorizer.allows('service', Service.Name, 'read'),
+      );
+      return ingressGatewayConfig(entry, links, place);
+    },
+  } satisfies ReadEndpoints;
+}
+
+export function createConfigEntryBatchWrites(store: StateStore) {
+  return {
+    'ConfigEntry.ApplyBatch': async ({ entries, isPlan }, context) => {
+      const reader = context.reader();
+      if (!hasFeature(reader, 'config-entry-batches'))
+        throw rejected('Batches can be written once all servers run a version that has them');
+      const value: ConfigEntryChange[] = parseBatch(entries, context).map((After) => {
+        requireFeaturesOf(After, reader);
+        const Before = readConfigEntry(reader, After.Kind, After.Name) ?? null;
+        if (Before === null) return { Action: 'create', Before, After };
+        authorizeEntryRead(context.authorizer, Before);
+        return { Action: isSameEntry(Before, After) ? 'none' : 'update', Before, After };
+      });
+      const writes = value
+        .filter(({ Action }) => Action !== 'none')
+        .map(({ Before, After }) => ({ entry: After, cas: Before?.ModifyIndex ?? 0 }));
+      refuseBrokenChains(
+        writes.map(({ entry }) => ({ kind: entry.Kind, name: entry.Name, next: entry })),
+        context,
+      );
+      if (!isPlan && writes.length > 0) return { index: (await context.propose(CONFIG_ENTRY_BATCH, { writes })).index, value };
+      const failure = store.rehearse((txn) => applyBatch(txn, { writes }));
+      if (failure !== undefined) throw new LictorError(failure.code, failure.message);
+      return { index: reader.appliedIndex, value };
+    },
+  } satisfies WriteEndpoints;
+}
+
+/** @throws LictorError when an entry is invalid or repeated, or the caller may not write it */
+export function parseBatch(inputs: readonly Readonly<Record<string, unknown>>[], { authorizer }: WriteContext): readonly ConfigEntry[] {
+  if (inputs.length > MAX_BATCH_ENTRIES)
+    throw new LictorError('too-large', `A batch has at most ${MAX_BATCH_ENTRIES} entries, and this one has ${inputs.length}`);
+  const entries = new Map<string, ConfigEntry>();
+  for (const [position, input] of inputs.entries()) {
+    try {
+      const entry = parseAuthorizedEntry(input, authorizer);
+      const key = configEntryName(entry.Kind, entry.Name);
+      if (entries.has(key)) throw new LictorError('invalid-argument', `${entry.Kind}/${entry.Name} is in the batch twice`);
+      entries.set(key, entry);
+    } catch (thrown) {
+      const { code, message } = LictorError.from(thrown);
+      throw code === 'permission-denied' ? thrown : new LictorError(code, `entry ${position + 1}: ${message}`, { cause: thrown });
+    }
+  }
+  return [...entries.values()];
 }

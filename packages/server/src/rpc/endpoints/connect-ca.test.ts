@@ -30,7 +30,7 @@ function operator(access: 'read' | 'write'): Authorizer {
 describe('ConnectCA.Roots', () => {
   it('returns the same fields as Consul', async () => {
     await ca.start();
-    const { Roots, ActiveRootID, TrustDomain } = reads['ConnectCA.Roots'](harness.reader(), {}, context());
+    const { Roots, ActiveRootID, TrustDomain } = reads['ConnectCA.Roots'](harness.reader());
     const [root] = Roots;
     expect(ActiveRootID).toBe(root?.ID);
     expect(TrustDomain).toBe(`${root?.ExternalTrustDomain}.consul`);
@@ -50,7 +50,7 @@ describe('ConnectCA.Roots', () => {
   it('lists roots by id after a rotation, without the time at which they were rotated out', async () => {
     await ca.start();
     await ca.configure(caRequest({ PrivateKeyBits: 384 }));
-    const { Roots } = reads['ConnectCA.Roots'](harness.reader(), {}, context());
+    const { Roots } = reads['ConnectCA.Roots'](harness.reader());
     const ids = Roots.map((root) => root.ID);
     expect(ids).toEqual(ids.toSorted());
     expect(Roots.map((root) => 'RotatedOutAt' in root)).toEqual([false, false]);
@@ -61,7 +61,7 @@ describe('ConnectCA.Roots', () => {
     await ca.start();
     const indexOf = (): number => {
       const reader = harness.reader();
-      reads['ConnectCA.Roots'](reader, {}, context());
+      reads['ConnectCA.Roots'](reader);
       return reader.resultIndex();
     };
     const before = indexOf();
@@ -72,7 +72,7 @@ describe('ConnectCA.Roots', () => {
   });
 
   it('fails until the CA is initialized', () => {
-    expect(() => reads['ConnectCA.Roots'](harness.reader(), {}, context())).toThrow('CA has not finished initializing');
+    expect(() => reads['ConnectCA.Roots'](harness.reader())).toThrow('CA has not finished initializing');
   });
 });
 
@@ -80,7 +80,7 @@ describe('ConnectCA.ConfigurationGet', () => {
   it('returns the configuration as it was set', async () => {
     await ca.start();
     await ca.configure(caRequest({ LeafCertTTL: '48h' }));
-    expect(reads['ConnectCA.ConfigurationGet'](harness.reader(), {}, context())).toMatchObject({
+    expect(reads['ConnectCA.ConfigurationGet'](harness.reader())).toMatchObject({
       Provider: 'consul',
       Config: { LeafCertTTL: '48h' },
       State: null,
@@ -93,8 +93,8 @@ describe('ConnectCA.ConfigurationGet', () => {
     const [generated] = [...harness.reader().scan(caProviderTable)];
     await ca.configure(caRequest({ private_key: generated?.PrivateKey }));
     const shown = JSON.stringify([
-      reads['ConnectCA.ConfigurationGet'](harness.reader(), {}, context(operator('write'))),
-      reads['ConnectCA.Roots'](harness.reader(), {}, context()),
+      reads['ConnectCA.ConfigurationGet'](harness.reader()),
+      reads['ConnectCA.Roots'](harness.reader()),
       harness.logger.lines,
     ]);
     expect(shown).toContain('"private_key":"<hidden>"');
@@ -139,6 +139,6 @@ describe('writes of the CA', () => {
     const message = 'Connect must be enabled in order to use this endpoint';
     await expect(off['ConnectCA.Sign']({ csr: '' }, writeContext(allowAll))).rejects.toThrow(message);
     await expect(off['ConnectCA.ConfigurationSet'](caRequest({}), writeContext(allowAll))).rejects.toThrow(message);
-    expect(() => createConnectCaReads(null)['ConnectCA.Roots'](harness.reader(), {}, context())).toThrow(message);
+    expect(() => createConnectCaReads(null)['ConnectCA.Roots'](harness.reader())).toThrow(message);
   });
 });

@@ -6,11 +6,12 @@ import {
   type CaRoot,
   type CaRoots,
   LictorError,
+  rejected,
   type RpcValue,
 } from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../../connect-ca/roots.ts';
 import type { StateReader } from '../../state/types.ts';
-import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 
 /** The part of `ConnectCa` that the endpoints use. It is null when `connect.enabled` is false. */
 export interface CaOperations {
@@ -20,17 +21,18 @@ export interface CaOperations {
 }
 
 export function createConnectCaReads(ca: CaOperations | null) {
-  const roots: ReadEndpoint<'ConnectCA.Roots'> = (reader) => {
-    requireEnabled(ca !== null);
-    return readPublicRoots(reader);
-  };
-  const configuration: ReadEndpoint<'ConnectCA.ConfigurationGet'> = (reader) => {
-    requireEnabled(ca !== null);
-    const config = readCaConfig(reader);
-    if (config === undefined) throw notInitialized();
-    return { ...config, Config: ca.publicConfig(config) };
-  };
-  return { 'ConnectCA.Roots': roots, 'ConnectCA.ConfigurationGet': configuration } satisfies ReadEndpoints;
+  return {
+    'ConnectCA.Roots': (reader) => {
+      requireEnabled(ca !== null);
+      return readPublicRoots(reader);
+    },
+    'ConnectCA.ConfigurationGet': (reader) => {
+      requireEnabled(ca !== null);
+      const config = readCaConfig(reader);
+      if (config === undefined) throw notInitialized();
+      return { ...config, Config: ca.publicConfig(config) };
+    },
+  } satisfies ReadEndpoints;
 }
 
 export function createConnectCaWrites(ca: CaOperations | null) {
@@ -85,9 +87,9 @@ function toPublicRoot(row: CaRoot): CaRoot {
 
 /** @throws LictorError with Consul's message */
 export function requireEnabled(isEnabled: boolean): asserts isEnabled {
-  if (!isEnabled) throw new LictorError('rejected', 'Connect must be enabled in order to use this endpoint');
+  if (!isEnabled) throw rejected('Connect must be enabled in order to use this endpoint');
 }
 
 function notInitialized(): LictorError {
-  return new LictorError('rejected', 'CA has not finished initializing');
+  return rejected('CA has not finished initializing');
 }

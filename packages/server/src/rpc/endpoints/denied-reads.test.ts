@@ -1,42 +1,32 @@
 import { messageOf } from '@lictor/base';
 import {
   type IdempotentMethod,
+  METHODS,
   NO_TOKEN,
   type ReadMethod as ReadLikeMethod,
   type RpcRequest,
   type Secret,
 } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CANARY, CANARY_EXECUTION, CANARY_QUERY } from '../../testing/canary-state.ts';
+import { CANARY, CANARY_EXECUTION } from '../../testing/canary-state.ts';
 import { createGuardedServer, type GuardedIds, type GuardedServer, MANAGER, UNKNOWN_TOKEN } from '../../testing/guarded-server.ts';
+import { samplesFor } from '../../testing/rpc-samples.ts';
 
 type ReadMethod = Exclude<ReadLikeMethod, IdempotentMethod>;
-type Rows = { readonly [M in ReadMethod]: readonly RpcRequest<M>[] };
+type Rows = { readonly [M in ReadMethod]?: readonly RpcRequest<M>[] };
 
-/** Every read method of the contract. A missing method is a compile error. */
+/** The requests of the methods for which the one in `samplesFor` is not enough. */
 function rows(filter: string, nodeFilter: string): Rows {
   const by = { filter };
   return {
     'ACL.TokenRead': [{ id: '', isExpanded: true }],
-    'ACL.TokenSelf': [{}],
-    'ACL.TokenList': [{ policy: '', role: '', authMethod: '', serviceName: '' }],
     'ACL.PolicyRead': [{ id: '', name: '' }],
-    'ACL.PolicyList': [{}],
     'ACL.RoleRead': [{ id: '', name: '' }],
-    'ACL.RoleList': [{ policy: '' }],
-    'ACL.ReplicationStatus': [{}],
     'ACL.ReplicaList': [{ hasTokens: true, knownIndex: 0 }],
     'ACL.ReplicaRead': [{ kind: 'token', ids: [] }],
-    'ACL.AuthMethodRead': [{ name: CANARY }],
-    'ACL.AuthMethodList': [{}],
-    'ACL.OidcMethodList': [{}],
     'ACL.BindingRuleRead': [{ id: '' }],
     'ACL.BindingRuleList': [{ authMethod: '' }, { authMethod: CANARY }],
-    'ACL.ResolveToken': [{ datacenter: 'dc1' }],
     'ACL.Explain': [{ id: '', resource: 'operator', segment: '' }],
-    'ACL.LearnList': [{ id: '' }],
-    'AutoConfig.Settings': [{ node: CANARY }],
-    'Catalog.ListDatacenters': [{}],
     'Catalog.ListNodes': [{}, { peer: CANARY }, { filter: nodeFilter }, { nodeMeta: { canary: CANARY } }, { near: CANARY }],
     'Catalog.ListServices': [{}, { peer: CANARY }, { nodeMeta: { canary: CANARY } }],
     'Catalog.ServiceNodes': [
@@ -46,14 +36,7 @@ function rows(filter: string, nodeFilter: string): Rows {
       { service: CANARY, tags: [CANARY] },
     ],
     'Catalog.NodeServices': [{ node: CANARY }, { node: CANARY, ...by }],
-    'Catalog.GatewayServices': [{ gateway: CANARY }],
-    'Catalog.VirtualIp': [{ service: CANARY }],
-    'Catalog.StrictServices': [{}],
     'Catalog.AddressOwner': [{ address: '10.0.0.1' }],
-    'Doctor.StoppedProxies': [{}],
-    'Doctor.DeniedUpstreams': [{}],
-    'Doctor.UnusedEntries': [{}],
-    'Doctor.SnapshotSchedule': [{}],
     'Internal.NodeDump': [
       { filter: nodeFilter, peer: '' },
       { filter: '', peer: CANARY },
@@ -63,14 +46,7 @@ function rows(filter: string, nodeFilter: string): Rows {
       { filter: `Node.${nodeFilter}`, peer: '' },
       { filter: '', peer: CANARY },
     ],
-    'Internal.ExportedServices': [{ peer: CANARY }],
-    'Internal.CatalogOverview': [{}],
-    'Internal.GatewayServices': [{ gateway: CANARY }],
-    'Internal.GatewayIntentions': [{ gateway: CANARY }],
-    'Internal.ServiceGraph': [{}],
-    'Internal.ServiceTopology': [{ service: CANARY, kind: '' }],
     'Health.NodeChecks': [{ node: CANARY }, { node: CANARY, filter: `Name == ${CANARY}` }],
-    'Health.ServiceChecks': [{ service: CANARY }],
     'Health.ChecksInState': [{ state: 'any' }, { state: 'any', filter: `Name == ${CANARY}` }],
     'Health.ServiceNodes': [
       { service: CANARY, peer: CANARY },
@@ -78,15 +54,12 @@ function rows(filter: string, nodeFilter: string): Rows {
       { service: CANARY, filter: `Service.Meta.secret == ${CANARY}` },
       { service: CANARY, connect: true, mergeCentralConfig: true },
     ],
-    'KVS.Get': [{ key: CANARY }],
     'KVS.List': [{ prefix: '' }, { prefix: CANARY }],
     'KVS.ListKeys': [
       { prefix: '', separator: '' },
       { prefix: 'can', separator: '/' },
     ],
     'Session.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
-    'Session.List': [{}],
-    'Session.NodeSessions': [{ node: CANARY }],
     'Txn.Read': [
       {
         operations: [
@@ -95,29 +68,12 @@ function rows(filter: string, nodeFilter: string): Rows {
         ],
       },
     ],
-    'Coordinate.ListNodes': [{}],
-    'Coordinate.Node': [{ node: CANARY }],
-    'Coordinate.ListDatacenters': [{}],
-    'ConfigEntry.Get': [{ kind: 'service-defaults', name: CANARY }],
     'ConfigEntry.List': [{ kind: '' }, { kind: 'service-defaults' }, { kind: 'service-defaults', filter: `Name == ${CANARY}` }],
-    'ConfigEntry.ReplicationStatus': [{}],
-    'ConfigEntry.ReplicaList': [{ knownIndex: 0 }],
-    'ConfigEntry.ReplicaRead': [{ ids: [{ kind: 'service-defaults', name: CANARY }] }],
-    'FederationState.Get': [{}],
-    'FederationState.MeshGateways': [{}],
     'ConfigEntry.ResolveServiceConfig': [{ service: CANARY, upstreams: [CANARY] }],
     'ConfigEntry.ResolveEdgeGateway': [
       { kind: 'api-gateway', name: CANARY },
       { kind: 'ingress-gateway', name: CANARY },
     ],
-    'Peering.Read': [{ name: CANARY }],
-    'Peering.List': [{}],
-    'Peering.Activity': [{}],
-    'Peering.ExportedServices': [{}],
-    'Peering.ImportedService': [{ peer: CANARY, service: CANARY }],
-    'Peering.TrustBundles': [{ service: CANARY }],
-    'Peering.Routes': [{}],
-    'DiscoveryChain.Get': [{ service: CANARY, compileDatacenter: '' }],
     'Intention.List': [{}, { filter: `SourceName == ${CANARY}` }],
     'Intention.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
     'Intention.GetExact': [{ source: CANARY, destination: CANARY }],
@@ -125,30 +81,15 @@ function rows(filter: string, nodeFilter: string): Rows {
       { by: 'destination', names: [CANARY] },
       { by: 'source', names: [CANARY] },
     ],
-    'Intention.Upstreams': [{ service: CANARY }],
     'Intention.Check': [{ source: CANARY, destination: CANARY }],
     'PreparedQuery.Get': [{ id: '00000000-0000-0000-0000-000000000000' }],
-    'PreparedQuery.List': [{}],
-    'PreparedQuery.Explain': [CANARY_EXECUTION],
     'PreparedQuery.Execute': [CANARY_EXECUTION, { ...CANARY_EXECUTION, connect: true, near: CANARY }],
-    'PreparedQuery.ExecuteRemote': [{ query: { ...CANARY_QUERY, ID: 'any' }, limit: 0, connect: false }],
-    'ConnectCA.Roots': [{}],
-    'ConnectCA.ConfigurationGet': [{}],
     'Traffic.List': [{}, { service: CANARY }],
     'Tap.Read': [{ destination: CANARY, filter: {}, after: 0 }],
-    'Tap.Marks': [{}],
     'Tap.Orders': [{ destination: CANARY }],
-    'Status.Leader': [{}],
-    'Status.Peers': [{}],
-    'Status.RaftStats': [{}],
-    'Operator.AutopilotGetConfiguration': [{}],
-    'Operator.AutopilotState': [{}],
-    'Operator.RaftGetConfiguration': [{}],
-    'Operator.Usage': [{}],
-    'Snapshot.Download': [{}],
-    'Snapshot.Save': [{}],
   };
 }
+const READS = (Object.keys(METHODS) as ReadMethod[]).filter((method) => METHODS[method].kind === 'read');
 const MATCHING = rows(`ServiceMeta.secret == ${CANARY} or Meta.secret == ${CANARY}`, `Meta.canary == ${CANARY}`);
 
 async function start(): Promise<GuardedServer> {
@@ -192,40 +133,6 @@ const PUBLIC: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Catalog.ListDatacenters',
 ]);
 
-/** Methods whose answers contain no names. */
-const NAMELESS: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
-  'AutoConfig.Settings',
-  'ConfigEntry.ReplicationStatus',
-  'FederationState.Get',
-  'FederationState.MeshGateways',
-  ...PUBLIC,
-  // It names only methods of the type oidc, and the canary has another.
-  'ACL.OidcMethodList',
-  'ACL.ReplicaList',
-  'ACL.ReplicationStatus',
-  'ACL.ResolveToken',
-  'ACL.TokenSelf',
-  'Catalog.VirtualIp',
-  'ConnectCA.ConfigurationGet',
-  'Coordinate.ListDatacenters',
-  'Doctor.DeniedUpstreams',
-  'Doctor.SnapshotSchedule',
-  'Doctor.StoppedProxies',
-  'Intention.Check',
-  'Internal.ServiceGraph',
-  'Internal.ServiceTopology',
-  'Operator.AutopilotGetConfiguration',
-  'Operator.AutopilotState',
-  'Operator.RaftGetConfiguration',
-  'Operator.Usage',
-  'Peering.Activity',
-  'Snapshot.Download',
-  'Snapshot.Save',
-  'Tap.Marks',
-  'Tap.Orders',
-  'Tap.Read',
-]);
-
 /** Methods that answer differently for existing and missing names, as in Consul: the existence of a name is not secret there. */
 const TELLING: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
   'Intention.Get',
@@ -237,7 +144,7 @@ const TELLING: ReadonlySet<ReadMethod> = new Set<ReadMethod>([
 ]);
 
 describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026-44283, CVE-2026-73499, CVE-2023-32082)', () => {
-  it.each(Object.keys(MATCHING) as ReadMethod[])('through %s reveals nothing about existing data, whatever the filter', async (method) => {
+  it.each(READS)('through %s reveals nothing about existing data, whatever the filter', async (method) => {
     const full = await start();
     const empty = await start();
     // Both servers have the same seed, so their first tokens have the same AccessorID.
@@ -245,7 +152,8 @@ describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026
     const ids = await full.populate();
     await empty.clock.advance(full.clock.now() - empty.clock.now());
     let seenByAll = false;
-    for (const row of MATCHING[method]) {
+    const sample = samplesFor(ids, '')[method];
+    for (const row of MATCHING[method] ?? [sample.request]) {
       const request = withId(method, row, ids);
       seenByAll ||= (await outcome(full, method, request, MANAGER)).includes(CANARY);
       if (PUBLIC.has(method)) continue;
@@ -258,17 +166,18 @@ describe('a read without permission (CVE-2020-7955, CVE-2022-3920, etcd CVE-2026
       }
     }
     // Without any visible result, the metadata must not show that results were removed.
-    expect([method, seenByAll]).toEqual([method, !NAMELESS.has(method)]);
+    expect([method, seenByAll]).toEqual([method, sample.isNameless !== true]);
   });
 
   it('applies filters only to visible results, so a filter cannot reveal hidden data (Consul 1.20.2 note on filters)', async () => {
     const server = await start();
-    await server.populate();
+    const samples = samplesFor(await server.populate(), '');
     const token = await server.tokenWith('');
     const differing = rows(`ServiceMeta.secret == other or Meta.secret == other`, 'Meta.canary == other');
-    for (const method of Object.keys(MATCHING) as ReadMethod[]) {
-      for (const [position, request] of MATCHING[method].entries()) {
-        const other = differing[method][position];
+    for (const method of READS) {
+      const sample = [samples[method].request];
+      for (const [position, request] of (MATCHING[method] ?? sample).entries()) {
+        const other = (differing[method] ?? sample)[position];
         if (other !== undefined) expect(await outcome(server, method, request, token)).toBe(await outcome(server, method, other, token));
       }
     }

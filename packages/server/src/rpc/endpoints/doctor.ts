@@ -1,12 +1,9 @@
 import { type AclResource, requireAccess, requireAccessBelow, type Verdict } from '@lictor/mesh/internal';
 import type { ScheduleStatus } from '@lictor/protocol/internal';
-import { readScheduleStatus } from '../../fsm/commands/snapshot-schedule.ts';
-import { findDeniedUpstreams } from '../../queries/doctor/denied-upstreams.ts';
-import { findStoppedProxies } from '../../queries/doctor/stopped-proxies.ts';
-import { findUnusedEntries } from '../../queries/doctor/unused-entries.ts';
-import { checksTable } from '../../state/tables/checks.ts';
+import { readScheduleStatus } from '../../fsm/commands/system.ts';
+import { findDeniedUpstreams, findStoppedProxies, findUnusedEntries } from '../../queries/doctor.ts';
+import { checksTable, servicesTable } from '../../state/tables/catalog.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
-import { servicesTable } from '../../state/tables/services.ts';
 import type { SlicedReads } from '../sliced-reads.ts';
 import type { AsyncReadEndpoints, ReadContext, ReadEndpoints } from '../types.ts';
 import { candidates } from './intention.ts';

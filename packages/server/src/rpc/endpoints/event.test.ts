@@ -19,7 +19,7 @@ const EVENT: FiredEvent = {
 };
 
 async function start(fireEvent?: (event: FiredEvent) => void, authorizer: Authorizer = allowAll): Promise<TestServer> {
-  const server = await createTestServer({}, { resolveToken: () => authorizer, ...(fireEvent !== undefined && { fireEvent }) });
+  const server = await createTestServer({}, { tokens: { resolve: () => authorizer }, ...(fireEvent !== undefined && { fireEvent }) });
   servers.push(server);
   return server;
 }

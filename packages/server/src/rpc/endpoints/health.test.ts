@@ -1,6 +1,6 @@
 import type { Authorizer } from '@lictor/mesh/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { COORDINATE_BATCH_UPDATE } from '../../fsm/commands/coordinate.ts';
+import { COORDINATE_BATCH_UPDATE } from '../../fsm/commands/catalog.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { healthReads } from './health.ts';

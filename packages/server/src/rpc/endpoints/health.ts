@@ -1,18 +1,17 @@
-import { type CheckServiceNode, type HealthCheck, LictorError, type Node } from '@lictor/protocol/internal';
+import { type CatalogFilter, type CheckServiceNode, type HealthCheck, type Node, rejected } from '@lictor/protocol/internal';
 import { isHidden, mayReadCheck, visible } from '../../queries/acl.ts';
 import { sortByDistance } from '../../queries/distance.ts';
 import { createCheckLookup, findInstances, hasNodeMeta, wantsNodeMeta } from '../../queries/instances.ts';
 import { withPeer } from '../../queries/peer-view.ts';
-import { checksTable } from '../../state/tables/checks.ts';
+import { checksTable, nodeKey, nodesTable } from '../../state/tables/catalog.ts';
 import { foldName, keyPrefix } from '../../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
 import { checkFilter, checkServiceNodeFilter } from './shared/filter.ts';
 
 const nodeChecks: ReadEndpoint<'Health.NodeChecks'> = (reader, request, context) => {
-  if (request.node === '') throw new LictorError('rejected', 'Must provide node');
+  if (request.node === '') throw rejected('Must provide node');
   const matches = checkFilter(request.filter);
   if (isHidden(context, 'node', request.node)) return [];
   const checks = [...reader.scan(checksTable, keyPrefix(request.node))];
@@ -20,7 +19,7 @@ const nodeChecks: ReadEndpoint<'Health.NodeChecks'> = (reader, request, context)
 };
 
 const serviceChecks: ReadEndpoint<'Health.ServiceChecks'> = (reader, request, context) => {
-  if (request.service === '') throw new LictorError('rejected', 'Must provide service name');
+  if (request.service === '') throw rejected('Must provide service name');
   const checks = isHidden(context, 'service', request.service) ? [] : [...reader.find(checksTable, 'service', foldName(request.service))];
   return answerChecks(reader, checks, request, context);
 };
@@ -52,16 +51,10 @@ export const healthReads = {
   'Health.ServiceNodes': withPeer(serviceNodes),
 } satisfies ReadEndpoints;
 
-interface CheckQuery {
-  readonly nodeMeta?: Readonly<Record<string, string>>;
-  readonly filter?: string;
-  readonly near?: string;
-}
-
 function answerChecks(
   reader: StateReader,
   checks: readonly HealthCheck[],
-  query: CheckQuery,
+  query: CatalogFilter,
   context: ReadContext,
 ): readonly HealthCheck[] {
   const matches = checkFilter(query.filter);

@@ -12,49 +12,47 @@ import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl
 import { createAuthMethodReads, createAuthMethodWrites } from './acl/auth-method.ts';
 import { createBindingRuleReads, createBindingRuleWrites } from './acl/binding-rule.ts';
 import { createAclBootstrapWrites } from './acl/bootstrap.ts';
-import { createAclImportWrites } from './acl/import.ts';
 import { createLoginWrites } from './acl/login.ts';
 import { aclPolicyReads, createAclPolicyWrites } from './acl/policy.ts';
-import { aclReplicationReads, createAclReplicationAsyncReads } from './acl/replication.ts';
+import { aclReplicationReads, createAclImportWrites, createAclReplicationAsyncReads } from './acl/replication.ts';
 import { aclRoleReads, createAclRoleWrites } from './acl/role.ts';
 import { createAclTokenReads, createAclTokenWrites } from './acl/token.ts';
 import { type AutoConfigServices, createAutoConfigReads, createAutoConfigWrites } from './auto-config/index.ts';
-import { type AutoEncryptServices, createAutoEncryptWrites } from './auto-encrypt.ts';
-import { catalogAddressReads, catalogAddressWrites } from './catalog-address.ts';
+import { createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
-import { createConfigEntryBatchWrites } from './config-entry-batch.ts';
 import { configReplicationReads, createConfigReplicationAsyncReads, withWritesInPrimary } from './config-entry-replication.ts';
-import { configEntryReads, configEntryWrites } from './config-entry.ts';
-import { type CaOperations, createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
+import {
+  configEntryReads,
+  configEntryWrites,
+  createConfigEntryBatchWrites,
+  createDiscoveryChainReads,
+  createEdgeGatewayReads,
+} from './config-entry.ts';
+import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { coordinateReads, type CoordinateSink, createCoordinateWrites } from './coordinate.ts';
-import { createDatacentersAsyncReads } from './datacenters.ts';
-import { createDiscoveryChainReads } from './discovery-chain.ts';
 import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
-import { createEdgeGatewayReads } from './edge-gateway.ts';
 import { createEventAsyncReads, type FireEvent } from './event.ts';
-import { federationStateReads } from './federation-state.ts';
 import { healthReads } from './health.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
 import { createInternalReads } from './internal.ts';
 import { createKvReads, kvWrites } from './kv.ts';
+import { createOperatorKeyringAsyncReads, type GossipKeyrings } from './operator-keyring.ts';
 import {
   type AutopilotOperations,
   createOperatorAutopilotAsyncReads,
-  operatorAutopilotReads,
+  createOperatorRaftAsyncReads,
+  createOperatorRaftWrites,
   operatorAutopilotWrites,
-} from './operator-autopilot.ts';
-import { createOperatorKeyringAsyncReads, type GossipKeyrings } from './operator-keyring.ts';
-import { createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator-raft.ts';
-import { operatorReads } from './operator.ts';
+  operatorReads,
+} from './operator.ts';
 import { peeringMeshReads } from './peering-mesh.ts';
 import { createPeeringAsyncReads, createPeeringReads, createPeeringWrites, type PeeringOperations } from './peering.ts';
 import { createPreparedQueryAsyncReads, type PreparedQueryServices } from './prepared-query-execute.ts';
 import { preparedQueryReads, preparedQueryWrites } from './prepared-query.ts';
 import { createSessionWrites, sessionReads, type SessionTimers } from './session.ts';
 import { createSnapshotAsyncReads, createSnapshotWrites, type SnapshotServices } from './snapshot.ts';
-import { createStatusAsyncReads } from './status.ts';
-import { createTapAsyncReads, type TapOperations } from './tap.ts';
-import { createTrafficAsyncReads, type TrafficOperations } from './traffic.ts';
+import { createDatacentersAsyncReads, createStatusAsyncReads } from './status.ts';
+import { createTapAsyncReads, createTrafficAsyncReads, type TapOperations, type TrafficOperations } from './traffic.ts';
 import { txnReads, txnWrites } from './txn.ts';
 
 /** The parts of a running server that endpoints use besides the state and the log. */
@@ -79,9 +77,6 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly ingressPlace: IngressPlace;
   readonly coordinates: CoordinateSink;
   readonly defaultIntentionPolicy: 'allow' | 'deny';
-  /** Null when `connect.enabled` is false. */
-  readonly connectCa: CaOperations | null;
-  readonly autoEncrypt: AutoEncryptServices;
   readonly autopilot: AutopilotOperations;
   readonly peering: PeeringOperations | null;
   readonly traffic: TrafficOperations;
@@ -107,12 +102,10 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...aclRoleReads,
       ...createAutoConfigReads(services),
       ...catalogReads,
-      ...catalogAddressReads,
       ...healthReads,
       ...coordinateReads,
       ...configEntryReads,
       ...configReplicationReads,
-      ...federationStateReads,
       ...createConnectCaReads(services.connectCa),
       ...createDiscoveryChainReads(services.connectCa !== null),
       ...createDoctorReads(sliced, services.defaultIntentionPolicy),
@@ -120,7 +113,6 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...createIntentionReads(services.defaultIntentionPolicy),
       ...createInternalReads(sliced, services.ingressPlace, services.defaultIntentionPolicy),
       ...createKvReads(aclConfig?.hasKeyListPolicy ?? false),
-      ...operatorAutopilotReads,
       ...operatorReads,
       ...createPeeringReads(services.peering),
       ...peeringMeshReads,
@@ -155,7 +147,6 @@ export function createEndpoints(services: EndpointServices): EndpointTable {
       ...(acl && createAclRoleWrites(acl)),
       ...(acl && createAclTokenWrites(acl)),
       ...catalogWrites,
-      ...catalogAddressWrites,
       ...createCoordinateWrites(services.coordinates),
       ...withWritesInPrimary(localConfigWrites, services.configReplication, services.server),
       ...createConnectCaWrites(services.connectCa),

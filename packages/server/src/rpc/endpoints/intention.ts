@@ -11,7 +11,7 @@ import {
   sortIntentions,
   type Verdict,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type Intention, isSameName, LictorError, WILDCARD } from '@lictor/protocol/internal';
+import { type ConfigEntry, type Intention, isSameName, LictorError, rejected, WILDCARD } from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { editIntentions, findIntentionsEntryById, type IntentionChange, type IntentionEdit } from '../../fsm/config-entries/intentions.ts';
@@ -24,7 +24,7 @@ import { contextOfPeer } from '../../queries/peer-view.ts';
 import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/config-entries.ts';
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
-import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
 import { intentionFilter } from './shared/filter.ts';
 import { assertLookupId } from './shared/validate.ts';
 import { measure } from './shared/wrappers.ts';
@@ -32,47 +32,10 @@ import { measure } from './shared/wrappers.ts';
 /** The timestamp for validation only. Stored intentions get the time of the proposal. */
 const VALIDATION_TIME_MS = 0;
 
-/** The deprecated POST /v1/connect/intentions. Returns the id of the new intention. */
-const create: WriteEndpoint<'Intention.Create'> = async (request, context) => {
-  if (request.ID !== '') throw new LictorError('rejected', 'ID must be empty when creating a new intention');
-  const id = randomUuid(context.random);
-  const index = await propose({ operation: 'create', id, intention: request }, context);
-  return { index, value: id };
-};
-
-const update: WriteEndpoint<'Intention.Update'> = async (request, context) => {
-  requireIntentionWrite(request.id, `Cannot modify non-existent intention: '${request.id}'`, context);
-  const index = await propose({ operation: 'update', id: request.id, intention: request.intention }, context);
-  return { index, value: undefined };
-};
-
-const remove: WriteEndpoint<'Intention.Delete'> = async (request, context) => {
-  requireIntentionWrite(request.id, `Cannot delete non-existent intention: '${request.id}'`, context);
-  const index = await propose({ operation: 'delete', id: request.id }, context);
-  return { index, value: undefined };
-};
-
-const upsertExact: WriteEndpoint<'Intention.UpsertExact'> = async (request, context) => {
-  const SourceName = parseIntentionName(request.source, 'Source');
-  const DestinationName = parseIntentionName(request.destination, 'Destination');
-  requireAccess(context.authorizer, 'intention', DestinationName, 'write');
-  const index = await propose({ operation: 'upsert', intention: { ...request.intention, SourceName, DestinationName } }, context);
-  return { index, value: undefined };
-};
-
-/** Deletes the intention for a source and a destination. It succeeds when there is none. */
-const deleteExact: WriteEndpoint<'Intention.DeleteExact'> = async (request, context) => {
-  const source = parseIntentionName(request.source, 'Source');
-  const destination = parseIntentionName(request.destination, 'Destination');
-  requireAccess(context.authorizer, 'intention', destination, 'write');
-  const index = await propose({ operation: 'delete-exact', source, peer: '', destination }, context);
-  return { index, value: undefined };
-};
-
 function requireIntentionWrite(id: string, missing: string, context: WriteContext): void {
   assertLookupId(id, 'rejected', 'Intention lookup failed: failed config entry lookup: index error: ');
   const entry = findIntentionsEntryById(context.reader(), id);
-  if (entry === undefined) throw new LictorError('rejected', missing);
+  if (entry === undefined) throw rejected(missing);
   requireAccess(context.authorizer, 'intention', entry.Name, 'write');
 }
 
@@ -92,29 +55,6 @@ async function validateAndPropose(edit: IntentionEdit, context: WriteContext): P
   const { index } = await context.propose(INTENTION_APPLY, edit);
   return index;
 }
-
-const list: ReadEndpoint<'Intention.List'> = (reader, request, context) => {
-  const matches = intentionFilter(request.filter);
-  const all = [...reader.scan(configEntriesTable, configEntryKindPrefix('service-intentions'))].flatMap(intentionsOfEntry);
-  return sortIntentions(readable(all, context).filter(matches));
-};
-
-const get: ReadEndpoint<'Intention.Get'> = (reader, request, context) => {
-  assertLookupId(request.id, 'invalid-argument', 'failed config entry lookup: index error: ');
-  const entry = findIntentionsEntryById(reader, request.id);
-  const id = foldName(request.id);
-  const found = entry === undefined ? undefined : intentionsOfEntry(entry).find((intention) => foldName(intention.ID) === id);
-  return found === undefined ? null : singleObject(found, context);
-};
-
-const getExact: ReadEndpoint<'Intention.GetExact'> = (reader, request, context) => {
-  const source = parseIntentionName(request.source, 'Source');
-  const destination = parseIntentionName(request.destination, 'Destination');
-  const own = intentionsFor(reader, destination).filter((intention) => isSameName(intention.SourceName, source) && !intention.SourcePeer);
-  // An earlier version may have stored names that differ only by case. A deny then takes precedence.
-  const found = own.find((intention) => intention.Action === 'deny') ?? own[0];
-  return found === undefined ? null : singleObject(found, context);
-};
 
 function match(defaultVerdict: Verdict): ReadEndpoint<'Intention.Match'> {
   return (reader, request, context) => {
@@ -151,7 +91,7 @@ function check(defaultVerdict: Verdict): ReadEndpoint<'Intention.Check'> {
     const destination = parseIntentionName(request.destination, 'Destination');
     const sourceType = request.sourceType ?? 'consul';
     if (sourceType !== '' && sourceType !== 'consul') {
-      throw new LictorError('rejected', `unsupported SourceType: ${JSON.stringify(sourceType)}`);
+      throw rejected(`unsupported SourceType: ${JSON.stringify(sourceType)}`);
     }
     if (destination !== '') requireAccess(context.authorizer, 'service', destination, 'read');
     const intentions = candidates(reader, 'destination', destination);
@@ -173,9 +113,30 @@ function upstreams(defaultVerdict: Verdict): ReadEndpoint<'Intention.Upstreams'>
 /** `defaultVerdict` applies to pairs without a matching intention (`default_intention_policy`). */
 export function createIntentionReads(defaultVerdict: Verdict) {
   return {
-    'Intention.List': list,
-    'Intention.Get': get,
-    'Intention.GetExact': getExact,
+    'Intention.List': (reader, request, context) => {
+      const matches = intentionFilter(request.filter);
+      const all = [...reader.scan(configEntriesTable, configEntryKindPrefix('service-intentions'))].flatMap(intentionsOfEntry);
+      return sortIntentions(readable(all, context).filter(matches));
+    },
+
+    'Intention.Get': (reader, request, context) => {
+      assertLookupId(request.id, 'invalid-argument', 'failed config entry lookup: index error: ');
+      const entry = findIntentionsEntryById(reader, request.id);
+      const id = foldName(request.id);
+      const found = entry === undefined ? undefined : intentionsOfEntry(entry).find((intention) => foldName(intention.ID) === id);
+      return found === undefined ? null : singleObject(found, context);
+    },
+
+    'Intention.GetExact': (reader, request, context) => {
+      const source = parseIntentionName(request.source, 'Source');
+      const destination = parseIntentionName(request.destination, 'Destination');
+      const own = intentionsFor(reader, destination).filter(
+        (intention) => isSameName(intention.SourceName, source) && !intention.SourcePeer,
+      );
+      // An earlier version may have stored names that differ only by case. A deny then takes precedence.
+      const found = own.find((intention) => intention.Action === 'deny') ?? own[0];
+      return found === undefined ? null : singleObject(found, context);
+    },
     'Intention.Match': match(defaultVerdict),
     'Intention.Check': check(defaultVerdict),
     'Intention.Upstreams': upstreams(defaultVerdict),
@@ -183,11 +144,42 @@ export function createIntentionReads(defaultVerdict: Verdict) {
 }
 
 export const intentionWrites = {
-  'Intention.Create': create,
-  'Intention.Update': update,
-  'Intention.Delete': remove,
-  'Intention.UpsertExact': upsertExact,
-  'Intention.DeleteExact': deleteExact,
+  /** The deprecated POST /v1/connect/intentions. Returns the id of the new intention. */
+  'Intention.Create': async (request, context) => {
+    if (request.ID !== '') throw rejected('ID must be empty when creating a new intention');
+    const id = randomUuid(context.random);
+    const index = await propose({ operation: 'create', id, intention: request }, context);
+    return { index, value: id };
+  },
+
+  'Intention.Update': async (request, context) => {
+    requireIntentionWrite(request.id, `Cannot modify non-existent intention: '${request.id}'`, context);
+    const index = await propose({ operation: 'update', id: request.id, intention: request.intention }, context);
+    return { index, value: undefined };
+  },
+
+  'Intention.Delete': async (request, context) => {
+    requireIntentionWrite(request.id, `Cannot delete non-existent intention: '${request.id}'`, context);
+    const index = await propose({ operation: 'delete', id: request.id }, context);
+    return { index, value: undefined };
+  },
+
+  'Intention.UpsertExact': async (request, context) => {
+    const SourceName = parseIntentionName(request.source, 'Source');
+    const DestinationName = parseIntentionName(request.destination, 'Destination');
+    requireAccess(context.authorizer, 'intention', DestinationName, 'write');
+    const index = await propose({ operation: 'upsert', intention: { ...request.intention, SourceName, DestinationName } }, context);
+    return { index, value: undefined };
+  },
+
+  /** Deletes the intention for a source and a destination. It succeeds when there is none. */
+  'Intention.DeleteExact': async (request, context) => {
+    const source = parseIntentionName(request.source, 'Source');
+    const destination = parseIntentionName(request.destination, 'Destination');
+    requireAccess(context.authorizer, 'intention', destination, 'write');
+    const index = await propose({ operation: 'delete-exact', source, peer: '', destination }, context);
+    return { index, value: undefined };
+  },
 } satisfies WriteEndpoints;
 
 /** An intention is visible with intentions:read for its source or its destination. */

@@ -8,25 +8,20 @@ import {
   unobserved,
   type Verdict,
 } from '@lictor/mesh/internal';
-import { type Intention, LictorError, type RpcRequest, type TopologyNeighbour, WILDCARD } from '@lictor/protocol/internal';
+import { type Intention, rejected, type RpcRequest, type TopologyNeighbour, WILDCARD } from '@lictor/protocol/internal';
 import { isHidden } from '../../queries/acl.ts';
 import { auditScopeOf } from '../../queries/audit-mode.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';
 import { contextOfPeer, readerOfPeer, withPeer } from '../../queries/peer-view.ts';
+import { countHealth, describeNode, encodeNodeInfo, listNodes, listServices } from '../../queries/summaries/catalog.ts';
 import { findServicesBehind, summarizeGateway } from '../../queries/summaries/gateways.ts';
-import { describeNode, encodeNodeInfo, listNodes } from '../../queries/summaries/nodes.ts';
-import { countHealth } from '../../queries/summaries/overview.ts';
-import { findServiceGraph } from '../../queries/summaries/service-graph.ts';
-import { listServices } from '../../queries/summaries/services.ts';
 import { emptyTally, EXTERNAL_SOURCE, summarize } from '../../queries/summaries/tally.ts';
-import { findTopology } from '../../queries/summaries/topology.ts';
-import { checksTable } from '../../state/tables/checks.ts';
+import { findServiceGraph, findTopology } from '../../queries/summaries/topology.ts';
+import { checksTable, nodeKey, nodesTable, servicesTable } from '../../state/tables/catalog.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import { IMPORTED_TABLES } from '../../state/tables/imported.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { nodeKey, nodesTable } from '../../state/tables/nodes.ts';
 import { peeringsTable } from '../../state/tables/peerings.ts';
-import { servicesTable } from '../../state/tables/services.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { SlicedReads } from '../sliced-reads.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints } from '../types.ts';
@@ -86,7 +81,7 @@ const nodeInfo: ReadEndpoint<'Internal.NodeInfo'> = (reader, request, context) =
 };
 
 function exportedServices(reader: StateReader, { peer }: RpcRequest<'Internal.ExportedServices'>, context: ReadContext) {
-  if (peer === '') throw new LictorError('rejected', 'must provide PeerName');
+  if (peer === '') throw rejected('must provide PeerName');
   const names = reader.get(peeringsTable, rowKey(peer)) === undefined ? [] : exportedTo(findExports(reader), rowKey(peer));
   const managesExports = unobserved(context.authorizer).allows('mesh', '', 'write');
   const blank = { ...summarize(emptyTally('')), Datacenter: context.datacenter, ConnectedWithProxy: false, ConnectedWithGateway: false };

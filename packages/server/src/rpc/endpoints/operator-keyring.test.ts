@@ -28,7 +28,7 @@ function pool(answers: KeyringAnswers | Error, asked: string[] = [], name = 'poo
 }
 
 async function start(keyrings: GossipKeyrings | undefined, authorizer: Authorizer = allowAll): Promise<TestServer> {
-  const server = await createTestServer({}, { resolveToken: () => authorizer, ...(keyrings !== undefined && { keyrings }) });
+  const server = await createTestServer({}, { tokens: { resolve: () => authorizer }, ...(keyrings !== undefined && { keyrings }) });
   servers.push(server);
   return server;
 }

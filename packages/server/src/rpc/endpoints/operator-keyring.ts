@@ -1,5 +1,5 @@
 import { type KeyringOperation, type KeyringReport, LictorError, Secret } from '@lictor/protocol/internal';
-import type { AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
+import type { AsyncReadEndpoints } from '../types.ts';
 
 /** The answers of a pool's members to a keyring operation. */
 export interface KeyringAnswers {
@@ -30,19 +30,20 @@ const NO_ANSWERS: KeyringAnswers = { members: 0, answered: 0, errors: new Map(),
 
 /** The endpoint behind /v1/operator/keyring. */
 export function createOperatorKeyringAsyncReads(keyrings: GossipKeyrings) {
-  const keyring: AsyncReadEndpoint<'Operator.Keyring'> = async ({ operation, key, relays, wan }, { datacenter, logger }) => {
-    if (!Number.isInteger(relays) || relays < 0 || relays > MAX_RELAYS)
-      throw new LictorError('invalid-argument', 'unknown operation on gossip keys');
-    if (operation !== 'list') logger.info('an operator changes the gossip keys', { operation });
-    const secret = new Secret(key);
-    const ask = async (pool: PoolKeyring, isWan: boolean): Promise<KeyringReport> => {
-      const { answers, error } = await perform(pool, operation, secret, relays);
-      return report(answers, error, isWan, datacenter);
-    };
-    const pools = [...(wan && keyrings.wan !== undefined ? [ask(keyrings.wan, true)] : []), ask(keyrings.lan, false)];
-    return { index: 1, value: await Promise.all(pools) };
-  };
-  return { 'Operator.Keyring': keyring } satisfies AsyncReadEndpoints;
+  return {
+    'Operator.Keyring': async ({ operation, key, relays, wan }, { datacenter, logger }) => {
+      if (!Number.isInteger(relays) || relays < 0 || relays > MAX_RELAYS)
+        throw new LictorError('invalid-argument', 'unknown operation on gossip keys');
+      if (operation !== 'list') logger.info('an operator changes the gossip keys', { operation });
+      const secret = new Secret(key);
+      const ask = async (pool: PoolKeyring, isWan: boolean): Promise<KeyringReport> => {
+        const { answers, error } = await perform(pool, operation, secret, relays);
+        return report(answers, error, isWan, datacenter);
+      };
+      const pools = [...(wan && keyrings.wan !== undefined ? [ask(keyrings.wan, true)] : []), ask(keyrings.lan, false)];
+      return { index: 1, value: await Promise.all(pools) };
+    },
+  } satisfies AsyncReadEndpoints;
 }
 
 /** The keyrings of a server without gossip: each pool has one member and no encryption. The messages are Serf's. */

@@ -3,14 +3,13 @@ import { FakeClock } from '@lictor/base/testing';
 import { allowAll, type Authorizer } from '@lictor/mesh/internal';
 import { type AutopilotState, METHODS, type RaftConfiguration } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import type { Autopilot } from '../../autopilot/autopilot.ts';
-import { toState } from '../../autopilot/state.ts';
 import { assessmentAfter, observe } from '../../autopilot/testing/observation.ts';
+import { toState } from '../../autopilot/track.ts';
 import type { Consensus } from '../../consensus/types.ts';
 import { createScriptedConsensus } from '../../testing/consensus.ts';
 import { enforceAclRule } from '../method.ts';
 import type { AsyncReadContext } from '../types.ts';
-import { createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator-raft.ts';
+import { type AutopilotOperations, createOperatorRaftAsyncReads, createOperatorRaftWrites } from './operator.ts';
 
 const denied: Authorizer = { ...allowAll, accessorId: 'x', allows: (_resource, _segment, access) => access === 'read' };
 
@@ -26,14 +25,8 @@ function setUp(configuration: RaftConfiguration['Servers'] = observe({ a: { role
   const state: AutopilotState = toState(
     assessmentAfter([observe({ a: { role: 'leader' }, b: { stats: { lastLogIndex: 40 } }, c: { status: null } })]).tracked,
   );
-  const autopilot: Autopilot = {
-    start: () => undefined,
-    stop: () => undefined,
-    watch: () => undefined,
-    close: () => undefined,
+  const autopilot: AutopilotOperations = {
     state: () => state,
-    servers: () => [],
-    onLogFault: () => () => undefined,
     noteRemoved: (id) => void removed.push(id),
   };
   const writes = createOperatorRaftWrites(consensus, autopilot);
@@ -64,7 +57,7 @@ function setUp(configuration: RaftConfiguration['Servers'] = observe({ a: { role
       enforceAclRule(METHODS['Operator.RaftTransferLeader'].acl, { id }, { authorizer });
       return writes['Operator.RaftTransferLeader']({ id }, context(authorizer));
     },
-    configuration: async () => (await asyncReads['Operator.RaftGetConfiguration']({}, context(allowAll))).value.Servers,
+    configuration: async () => (await asyncReads['Operator.RaftGetConfiguration']()).value.Servers,
   };
 }
 

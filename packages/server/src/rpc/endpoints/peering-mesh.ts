@@ -25,7 +25,7 @@ import {
   peeringsTable,
   trustBundlesTable,
 } from '../../state/tables/peerings.ts';
-import { servicesTable } from '../../state/tables/services.ts';
+import { servicesTable } from '../../state/tables/catalog.ts';
 import { systemMetadataTable } from '../../state/tables/system.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadEndpoints } from '../types.ts';

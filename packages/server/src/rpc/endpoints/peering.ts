@@ -1,10 +1,10 @@
 import {
   type ExportedService,
-  LictorError,
   type Peering,
   type PeeringActivity,
   type PeeringEstablishRequest,
   type PeeringTokenRequest,
+  rejected,
 } from '@lictor/protocol/internal';
 import type { PeeringBody } from '../../fsm/commands/peering.ts';
 import { exportedTo, findExports } from '../../queries/exports.ts';
@@ -62,7 +62,7 @@ export function createPeeringWrites(operations: PeeringOperations | null) {
 }
 
 function enabled(operations: PeeringOperations | null): PeeringOperations {
-  if (operations === null) throw new LictorError('rejected', 'peering must be enabled to use this endpoint');
+  if (operations === null) throw rejected('peering must be enabled to use this endpoint');
   return operations;
 }
 

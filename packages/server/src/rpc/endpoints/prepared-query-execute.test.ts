@@ -11,7 +11,7 @@ const denyAll: Authorizer = { accessorId: 'nobody', allows: () => false, allowsP
 let server: TestServer;
 
 beforeEach(async () => {
-  server = await createTestServer({}, { resolveToken: (token) => (token.reveal() === 'nobody' ? denyAll : allowAll) });
+  server = await createTestServer({}, { tokens: { resolve: (token) => (token.reveal() === 'nobody' ? denyAll : allowAll) } });
 });
 
 afterEach(() => server.stop());

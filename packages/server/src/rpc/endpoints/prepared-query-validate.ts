@@ -2,11 +2,11 @@ import { isObject } from '@lictor/base';
 import { validateNodeMeta } from '@lictor/mesh/internal';
 import {
   explainDuration,
-  LictorError,
   parseDuration,
   type PreparedQueryDefinition,
   type PreparedQueryRemoteRequest,
   type PreparedQueryService,
+  rejected,
 } from '@lictor/protocol/internal';
 import {
   isPreparedQueryFields,
@@ -24,7 +24,7 @@ import { REDACTED_TOKEN } from '../../queries/prepared-query.ts';
  */
 export function validateQuery(query: PreparedQueryDefinition): void {
   const problem = findProblem(query);
-  if (problem !== undefined) throw new LictorError('rejected', `Invalid prepared query: ${problem}`);
+  if (problem !== undefined) throw rejected(`Invalid prepared query: ${problem}`);
 }
 
 function findProblem(query: PreparedQueryDefinition): string | undefined {

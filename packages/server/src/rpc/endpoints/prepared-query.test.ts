@@ -11,7 +11,7 @@ let authorizers: ReadonlyMap<string, Authorizer>;
 
 beforeEach(async () => {
   authorizers = new Map();
-  server = await createTestServer({}, { resolveToken: (token) => authorizers.get(token.reveal()) ?? allowAll });
+  server = await createTestServer({}, { tokens: { resolve: (token) => authorizers.get(token.reveal()) ?? allowAll } });
 });
 
 afterEach(() => server.stop());

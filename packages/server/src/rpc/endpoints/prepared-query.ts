@@ -7,6 +7,7 @@ import {
   type PreparedQuery,
   type PreparedQueryDefinition,
   preparedQueryDefinition,
+  rejected,
 } from '@lictor/protocol/internal';
 import {
   PREPARED_QUERY_DELETE,
@@ -17,34 +18,33 @@ import {
 import { visible } from '../../queries/acl.ts';
 import { aclName, hiddenQuery, isVisible, queryNotFound, redact } from '../../queries/prepared-query.ts';
 import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepared-queries.ts';
-import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
+import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { validateQuery } from './prepared-query-validate.ts';
 import { assertLookupId } from './shared/validate.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
-const get: ReadEndpoint<'PreparedQuery.Get'> = (reader, { id }, { authorizer }) => {
-  assertLookupId(id, 'rejected', 'failed prepared query lookup: index error: ');
-  // Makes the answer carry the table's index, as in Consul.
-  reader.count(preparedQueriesTable);
-  const query = reader.get(preparedQueriesTable, preparedQueryKey(id));
-  if (query === undefined) throw queryNotFound();
-  if (aclName(query) !== undefined && !isVisible(authorizer, query)) throw hiddenQuery(authorizer, query);
-  return redact(authorizer, query);
-};
-
-/** Queries without a name are visible only by id. Omitting them from the list does not count as filtering by ACLs. */
-const list: ReadEndpoint<'PreparedQuery.List'> = (reader, _request, context) => {
-  const { authorizer } = context;
-  const queries = [...reader.scan(preparedQueriesTable)];
-  const named = queries.filter((query) => aclName(query) !== undefined || isVisible(authorizer, query));
-  return visible(context, named, (query) => isVisible(authorizer, query)).map((query) => redact(authorizer, query));
-};
-
-export const preparedQueryReads = { 'PreparedQuery.Get': get, 'PreparedQuery.List': list } satisfies ReadEndpoints;
+export const preparedQueryReads = {
+  'PreparedQuery.Get': (reader, { id }, { authorizer }) => {
+    assertLookupId(id, 'rejected', 'failed prepared query lookup: index error: ');
+    // Makes the answer carry the table's index, as in Consul.
+    reader.count(preparedQueriesTable);
+    const query = reader.get(preparedQueriesTable, preparedQueryKey(id));
+    if (query === undefined) throw queryNotFound();
+    if (aclName(query) !== undefined && !isVisible(authorizer, query)) throw hiddenQuery(authorizer, query);
+    return redact(authorizer, query);
+  },
+  /** Queries without a name are visible only by id. Omitting them from the list does not count as filtering by ACLs. */
+  'PreparedQuery.List': (reader, _request, context) => {
+    const { authorizer } = context;
+    const queries = [...reader.scan(preparedQueriesTable)];
+    const named = queries.filter((query) => aclName(query) !== undefined || isVisible(authorizer, query));
+    return visible(context, named, (query) => isVisible(authorizer, query)).map((query) => redact(authorizer, query));
+  },
+} satisfies ReadEndpoints;
 
 const create: WriteEndpoint<'PreparedQuery.Create'> = async (sent, context) => {
   const query = decodeQuery(sent);
-  if (query.ID !== '') throw new LictorError('rejected', 'ID must be empty when creating a new prepared query');
+  if (query.ID !== '') throw rejected('ID must be empty when creating a new prepared query');
   const id = randomUuid(context.random);
   authorizeName(context, query);
   validateQuery(query);
@@ -96,7 +96,7 @@ function authorizeName({ authorizer, logger }: WriteContext, query: PreparedQuer
 function findExisting(context: WriteContext, id: string): PreparedQuery {
   assertLookupId(id, 'rejected', 'Prepared Query lookup failed: failed prepared query lookup: index error: ');
   const existing = context.reader().peek(preparedQueriesTable, preparedQueryKey(id));
-  if (existing === undefined) throw new LictorError('rejected', `Cannot modify non-existent prepared query: '${id}'`);
+  if (existing === undefined) throw rejected(`Cannot modify non-existent prepared query: '${id}'`);
   return existing;
 }
 

@@ -3,15 +3,15 @@ import { requireAccess } from '@lictor/mesh/internal';
 import {
   explainDuration,
   formatDuration,
-  LictorError,
   parseDuration,
+  rejected,
   type Session,
   type SessionCreateRequest,
 } from '@lictor/protocol/internal';
 import { SESSION_CREATE, SESSION_DESTROY, type SessionFields } from '../../fsm/commands/session.ts';
 import { isHidden, visible } from '../../queries/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
-import { sessionsTable } from '../../state/tables/sessions.ts';
+import { sessionsTable } from '../../state/tables/kv.ts';
 import type { ReadContext, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
@@ -60,7 +60,7 @@ async function create(
 ): Promise<{ index: number; value: string }> {
   const behavior = request.Behavior === '' ? 'release' : request.Behavior;
   if (behavior !== 'release' && behavior !== 'delete') {
-    throw new LictorError('rejected', `Invalid Behavior setting '${request.Behavior}'`);
+    throw rejected(`Invalid Behavior setting '${request.Behavior}'`);
   }
   if (request.TTL !== '') checkTtl(request.TTL, ttlMinMs);
   const session: SessionFields = {
@@ -79,7 +79,7 @@ async function create(
 }
 
 async function destroy(id: string, context: WriteContext): Promise<{ index: number; value: undefined }> {
-  if (id === '') throw new LictorError('rejected', 'Must provide ID');
+  if (id === '') throw rejected('Must provide ID');
   const reader = context.reader();
   const existing = reader.peek(sessionsTable, id);
   if (existing === undefined) return { index: reader.appliedIndex, value: undefined };
@@ -102,10 +102,10 @@ async function renew(id: string, context: WriteContext, timers: SessionTimers): 
 /** @throws LictorError `rejected` */
 function checkTtl(ttl: string, minMs: number): void {
   const ttlMs = parseDuration(ttl);
-  if (ttlMs === undefined) throw new LictorError('rejected', `Session TTL '${ttl}' invalid: time: ${explainDuration(ttl)}`);
+  if (ttlMs === undefined) throw rejected(`Session TTL '${ttl}' invalid: time: ${explainDuration(ttl)}`);
   if (ttlMs === 0 || (ttlMs >= minMs && ttlMs <= SESSION_TTL_MAX_MS)) return;
   const range = `[${formatDuration(minMs)}=${formatDuration(SESSION_TTL_MAX_MS)}]`;
-  throw new LictorError('rejected', `Invalid Session TTL '${Math.round(ttlMs * 1e6)}', must be between ${range}`);
+  throw rejected(`Invalid Session TTL '${Math.round(ttlMs * 1e6)}', must be between ${range}`);
 }
 
 function lockDelayMs(asked: number | undefined): number {

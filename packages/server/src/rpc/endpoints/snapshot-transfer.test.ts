@@ -5,7 +5,7 @@ import { abandonEarlierRestore } from '../../consensus/restore.ts';
 import { RESTORE_CHUNK } from '../../fsm/commands/restore.ts';
 import { verifyArchive } from '../../fsm/snapshot/archive.ts';
 import { kvTable } from '../../state/tables/kv.ts';
-import { restoreChunksTable } from '../../state/tables/restore-chunks.ts';
+import { restoreChunksTable } from '../../state/tables/system.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 
 const NOTHING = new Uint8Array(0);

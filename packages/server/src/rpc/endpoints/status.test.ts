@@ -1,5 +1,6 @@
 import { DEFAULT_AUTOPILOT, LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { createScriptedConsensus } from '../../testing/consensus.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 import { createStatusAsyncReads } from './status.ts';
 
@@ -9,7 +10,7 @@ beforeEach(async () => {
   const resolveToken = (): never => {
     throw new LictorError('permission-denied', 'ACL not found');
   };
-  server = await createTestServer({}, { resolveToken });
+  server = await createTestServer({}, { tokens: { resolve: resolveToken } });
 });
 
 afterEach(() => server.stop());
@@ -35,7 +36,14 @@ describe('status', () => {
   ])('tells whether %s is ready', async (_name, Voter, state, isReady) => {
     const stats = server.consensus.stats();
     const Servers = server.consensus.configuration().Servers.map((each) => ({ ...each, Voter }));
-    const consensus = { stats: () => stats, configuration: () => ({ Servers, Index: 0 }), leaderId: 'other', leaderAddress: '', ...state };
+    const consensus = {
+      ...createScriptedConsensus(),
+      stats: () => stats,
+      configuration: () => ({ Servers, Index: 0 }),
+      leaderId: 'other',
+      leaderAddress: '',
+      ...state,
+    };
     const raftStats: (...unused: never[]) => Promise<unknown> = createStatusAsyncReads(consensus)['Status.RaftStats'];
     expect(await raftStats()).toMatchObject({ value: { isReady } });
   });

@@ -1,6 +1,7 @@
 import { logFailed } from '../../consensus/errors.ts';
 import type { Consensus } from '../../consensus/types.ts';
-import type { AsyncReadContext, AsyncReadEndpoint, AsyncReadEndpoints } from '../types.ts';
+import { type DatacenterDirectory, datacentersByDistance } from '../../forward/datacenters.ts';
+import type { AsyncReadContext, AsyncReadEndpoints } from '../types.ts';
 
 /** The leader, the Raft peers and this server's Raft statistics. Any server answers, without a token and without a leader. */
 export function createStatusAsyncReads(
@@ -10,18 +11,43 @@ export function createStatusAsyncReads(
   const requireLog = ({ options }: AsyncReadContext): void => {
     if (consensus.logFault !== undefined && options.query?.consistency !== 'stale') throw logFailed(consensus.logFault);
   };
-  const leader: AsyncReadEndpoint<'Status.Leader'> = async (_request, context) => {
-    requireLog(context);
-    return { index: 1, value: consensus.leaderAddress };
-  };
-  const peers: AsyncReadEndpoint<'Status.Peers'> = async (_request, context) => {
-    requireLog(context);
-    return { index: 1, value: consensus.configuration().Servers.map((server) => server.Address) };
-  };
-  const raftStats: AsyncReadEndpoint<'Status.RaftStats'> = async () => {
-    const stats = consensus.stats();
-    const isMember = consensus.configuration().Servers.some(({ ID, Voter }) => ID === stats.id && (Voter || stats.isReadReplica === true));
-    return { index: 1, value: { ...stats, isReady: isMember && consensus.leaderId !== '' && consensus.isCatchingUp !== true } };
-  };
-  return { 'Status.Leader': leader, 'Status.Peers': peers, 'Status.RaftStats': raftStats } satisfies AsyncReadEndpoints;
+  return {
+    'Status.Leader': async (_request, context) => {
+      requireLog(context);
+      return { index: 1, value: consensus.leaderAddress };
+    },
+    'Status.Peers': async (_request, context) => {
+      requireLog(context);
+      return { index: 1, value: consensus.configuration().Servers.map((server) => server.Address) };
+    },
+    'Status.RaftStats': async () => {
+      const stats = consensus.stats();
+      const isMember = consensus
+        .configuration()
+        .Servers.some(({ ID, Voter }) => ID === stats.id && (Voter || stats.isReadReplica === true));
+      return { index: 1, value: { ...stats, isReady: isMember && consensus.leaderId !== '' && !consensus.isCatchingUp } };
+    },
+  } satisfies AsyncReadEndpoints;
+}
+
+/** Lists datacenters from the WAN gossip pool. Any server answers, without a token and without a leader. */
+export function createDatacentersAsyncReads(directory: DatacenterDirectory) {
+  return {
+    'Catalog.ListDatacenters': async (_request, { datacenter }) => ({
+      index: 1,
+      value: datacentersByDistance(directory, datacenter),
+    }),
+    'Coordinate.ListDatacenters': async (_request, context) => ({
+      index: 1,
+      value: datacentersByDistance(directory, context.datacenter).map((datacenter) => ({
+        Datacenter: datacenter,
+        AreaID: 'wan',
+        Coordinates: directory
+          .servers()
+          .flatMap(({ name, coordinate, ...server }) =>
+            server.datacenter === datacenter && coordinate !== undefined ? [{ Node: name, Coord: coordinate }] : [],
+          ),
+      })),
+    }),
+  } satisfies AsyncReadEndpoints;
 }

@@ -7,7 +7,7 @@ import { createTestServer, type TestServer } from '../../testing/index.ts';
 const servers: TestServer[] = [];
 
 async function start(authorizer?: Authorizer): Promise<TestServer> {
-  const server = await createTestServer({}, authorizer === undefined ? {} : { resolveToken: () => authorizer });
+  const server = await createTestServer({}, authorizer === undefined ? {} : { tokens: { resolve: () => authorizer } });
   servers.push(server);
   return server;
 }
@@ -202,7 +202,7 @@ describe('ACLs of transactions', () => {
     expect((await apply(all, { Node: { Verb: 'set', Node: NODE } }, service('set', 'id', 'theirs'))).Errors).toEqual([]);
     const state = (await all.port.call('Snapshot.Save', {})).value;
     let current: Authorizer = { ...own, allows: () => true };
-    const server = await createTestServer({}, { resolveToken: () => current });
+    const server = await createTestServer({}, { tokens: { resolve: () => current } });
     servers.push(server);
     await server.port.call('Snapshot.Restore', { archive: state });
     current = own;

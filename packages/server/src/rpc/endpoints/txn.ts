@@ -1,6 +1,7 @@
 import { type Authorizer, requireAccess, requireAccessBelow } from '@lictor/mesh/internal';
 import {
   LictorError,
+  rejected,
   TXN_CATALOG_VERBS,
   TXN_KV_VERBS,
   type TxnError,
@@ -10,9 +11,8 @@ import {
 } from '@lictor/protocol/internal';
 import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
 import { keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
-import { checkKey, checksTable } from '../../state/tables/checks.ts';
+import { checkKey, checksTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import { kvTable } from '../../state/tables/kv.ts';
-import { serviceKey, servicesTable } from '../../state/tables/services.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../types.ts';
 import { assertNode, assertService } from './shared/validate.ts';
@@ -106,8 +106,8 @@ function checkCheck({ Verb, Check }: OperationOf<'Check'>, authorizer: Authorize
 
 function checkKv(operation: OperationOf<'KV'>, authorizer: Authorizer): void {
   const { Verb, Key } = operation;
-  if (Key === '' && Verb !== 'delete-tree') throw new LictorError('rejected', 'Must provide key');
-  if (!TXN_KV_VERBS.includes(Verb)) throw new LictorError('rejected', `unknown KV operation: ${String(Verb)}`);
+  if (Key === '' && Verb !== 'delete-tree') throw rejected('Must provide key');
+  if (!TXN_KV_VERBS.includes(Verb)) throw rejected(`unknown KV operation: ${String(Verb)}`);
   // The results of reads are filtered afterwards, as in every list.
   if (Verb === 'get' || Verb === 'get-or-empty' || Verb === 'get-tree') return;
   if (Verb === 'check-session' || Verb === 'check-index') return requireAccess(authorizer, 'key', Key, 'read');
@@ -116,7 +116,7 @@ function checkKv(operation: OperationOf<'KV'>, authorizer: Authorizer): void {
 
 /** Validates the verb and returns whether it writes. @throws LictorError `rejected` */
 function requireCatalogVerb(kind: string, verb: (typeof TXN_CATALOG_VERBS)[number]): boolean {
-  if (!TXN_CATALOG_VERBS.includes(verb)) throw new LictorError('rejected', `unknown ${kind} operation: ${String(verb)}`);
+  if (!TXN_CATALOG_VERBS.includes(verb)) throw rejected(`unknown ${kind} operation: ${String(verb)}`);
   return verb !== 'get';
 }
 

@@ -4,7 +4,7 @@ import { systemClock } from '@lictor/base/system';
 import { ServerRpcClient, type ServerRpcClientOptions } from '../client.ts';
 import { RpcListener } from '../listener.ts';
 import { createServerRpcService, type ServerRpcServiceOptions } from '../service.ts';
-import type { ServerRpcDeps, ServerRpcHandler } from '../types.ts';
+import type { ServerRpcDeps, ServerRpcHandler } from '../protocol.ts';
 
 export const QUIET: ServerRpcDeps = { clock: systemClock, logger: silentLogger, metrics: silentMetrics };
 

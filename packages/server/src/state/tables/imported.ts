@@ -1,9 +1,7 @@
 import { type Node, type RaftIndex, schema } from '@lictor/protocol/internal';
 import { KEY_SEPARATOR, type Table } from '../types.ts';
-import { type CheckGroup, checkGroupsTable, checksTable } from './checks.ts';
+import { type CheckGroup, checkGroupsTable, checksTable, nodesTable, servicesTable } from './catalog.ts';
 import { rowKey } from './keys.ts';
-import { nodesTable } from './nodes.ts';
-import { servicesTable } from './services.ts';
 
 /** A row that a peer has exported to this cluster. */
 export type Imported<Row> = Row & { readonly PeerName: string };

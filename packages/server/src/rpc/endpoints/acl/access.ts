@@ -7,13 +7,12 @@ import {
   type ResolvedAuthorizer,
   tokenNotFound,
 } from '@lictor/mesh/internal';
-import { type AclLearning, type AclObservation, assert, LictorError, type ResolvedToken } from '@lictor/protocol/internal';
+import { type AclLearning, type AclObservation, assert, LictorError, rejected, type ResolvedToken } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import { learningModeOf, resolveStoredToken } from '../../../acl/token-rules.ts';
 import { ACL_LEARNING_SET, ACL_OBSERVE, extendedRecord, type ObserveBody } from '../../../fsm/commands/acl-learning.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
-import { aclObservationsTable, type ObservationRecord } from '../../../state/tables/acl-learning.ts';
-import { aclTokensTable } from '../../../state/tables/acl.ts';
+import { aclObservationsTable, aclTokensTable, type ObservationRecord } from '../../../state/tables/acl.ts';
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { StateReader } from '../../../state/types.ts';
 import type { ReadEndpoint, ReadEndpoints, WriteEndpoints } from '../../types.ts';
@@ -39,10 +38,7 @@ export function createAclAccessReads(config: ServerAclConfig) {
         return explainAccess(tokenOf(authorizer), config.defaultPolicy, resource, segment);
       requireAccess(authorizer, 'acl', '', 'read');
       if (!hasTokens(config, datacenter)) {
-        throw new LictorError(
-          'rejected',
-          `This datacenter does not replicate tokens: ask ${config.primaryDatacenter}, or ask with the token itself`,
-        );
+        throw rejected(`This datacenter does not replicate tokens: ask ${config.primaryDatacenter}, or ask with the token itself`);
       }
       const row = reader.get(aclTokensTable, rowKey(id));
       if (row === undefined) throw unknownAccessor();

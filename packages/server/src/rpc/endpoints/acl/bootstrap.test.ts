@@ -5,7 +5,7 @@ import { systemRandom } from '@lictor/base/system';
 import { NO_TOKEN } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ServerConfig } from '../../../config.ts';
-import { FEATURE_LEVEL_RAISE } from '../../../fsm/commands/feature-level.ts';
+import { FEATURE_LEVEL_RAISE } from '../../../fsm/commands/system.ts';
 import { aclTokensTable } from '../../../state/tables/acl.ts';
 import { aclCaller, TEST_ACL_CONFIG } from '../../../testing/acl.ts';
 import { createTestServer, type TestServer } from '../../../testing/server.ts';

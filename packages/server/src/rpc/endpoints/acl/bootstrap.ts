@@ -1,10 +1,9 @@
 import { aclsDisabled } from '@lictor/mesh/internal';
-import { type AclToken, LictorError } from '@lictor/protocol/internal';
+import { type AclToken, LictorError, rejected } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
 import { managementTokenRow } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { presentToken } from '../../../acl/links.ts';
-import { rejected } from '../../../acl/rows.ts';
 import { checkChosenId } from '../../../acl/token-writer.ts';
 import { readSmallFile } from '../../../consensus/small-files.ts';
 import { ACL_BOOTSTRAP, type AclBootstrapBody, bootstrapIndexOf, isTokenIdInUse } from '../../../fsm/commands/acl.ts';

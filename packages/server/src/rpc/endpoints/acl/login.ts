@@ -10,7 +10,7 @@ import { aclAuthMethodsTable, aclTokensTable } from '../../../state/tables/acl.t
 import { rowKey } from '../../../state/tables/keys.ts';
 import type { WriteContext, WriteEndpoints } from '../../types.ts';
 import { requireAuthMethods } from './auth-method.ts';
-import { bindIdentity } from './bindings.ts';
+import { bindIdentity } from './binding-rule.ts';
 
 const MAX_CREDENTIAL_BYTES = 64 * 1024;
 const MAX_META_BYTES = 4096;
@@ -50,7 +50,7 @@ export function createLoginWrites(config: ServerAclConfig, acl: AclLeader, verif
       requireAuthMethods(config, context);
       const token = context.reader().get(aclTokensTable, rowKey(context.authorizer.accessorId));
       // A global token may not have been replicated yet.
-      if (token?.Local !== true && !acl.isPrimary) return acl.passOn('ACL.Logout', request, context.options);
+      if (token?.Local !== true && !acl.isPrimary) return acl.forwardToPrimary('ACL.Logout', request, context.options);
       if (token === undefined) throw tokenNotFound();
       if (token.AuthMethod === '') throw new LictorError('permission-denied', "Permission denied: token wasn't created via login");
       const { index } = await context.propose(ACL_TOKEN_DELETE, { id: token.AccessorID });

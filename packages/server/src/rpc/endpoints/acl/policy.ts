@@ -1,10 +1,10 @@
 import { randomUuid } from '@lictor/base';
 import { parsePolicy, policyNameFault } from '@lictor/mesh/internal';
-import { type AclPolicy, InputError, LictorError } from '@lictor/protocol/internal';
+import { type AclPolicy, InputError, LictorError, rejected } from '@lictor/protocol/internal';
 import { BUILT_IN_POLICIES } from '../../../acl/built-ins.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked } from '../../../acl/links.ts';
-import { type AclWriterDeps, checkDatacenters, checkSize, rejected, toRow } from '../../../acl/rows.ts';
+import { type AclWriterDeps, checkDatacenters, checkSize, toRow } from '../../../acl/rows.ts';
 import { ACL_POLICY_DELETE, ACL_POLICY_SET } from '../../../fsm/commands/acl.ts';
 import { hasFeature } from '../../../fsm/features.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
@@ -27,13 +27,13 @@ export const aclPolicyReads = {
 export function createAclPolicyWrites(acl: AclLeader) {
   return {
     'ACL.PolicySet': timed<'ACL.PolicySet'>('acl.policy.upsert', async (policy, context) => {
-      if (!acl.isPrimary) return acl.passOn('ACL.PolicySet', policy, context.options);
+      if (!acl.isPrimary) return acl.forwardToPrimary('ACL.PolicySet', policy, context.options);
       const row = policyRow(policy, context);
       const { index, result } = await context.propose<AclPolicy>(ACL_POLICY_SET, { row, isUpdate: policy.ID !== '' });
       return { index, value: result };
     }),
     'ACL.PolicyDelete': timed<'ACL.PolicyDelete'>('acl.policy.delete', async ({ id }, context) => {
-      if (!acl.isPrimary) return acl.passOn('ACL.PolicyDelete', { id }, context.options);
+      if (!acl.isPrimary) return acl.forwardToPrimary('ACL.PolicyDelete', { id }, context.options);
       const builtIn = BUILT_IN_POLICIES.get(id);
       if (builtIn !== undefined) throw rejected(`Delete operation not permitted on the builtin ${builtIn.Name} policy`);
       const { index, result: existed } = await context.propose<boolean>(ACL_POLICY_DELETE, { id });

@@ -1,10 +1,10 @@
 import { randomUuid } from '@lictor/base';
 import { roleNameFault } from '@lictor/mesh/internal';
-import { type AclRole, LictorError } from '@lictor/protocol/internal';
+import { type AclRole, LictorError, rejected } from '@lictor/protocol/internal';
 import { normalizeGrants } from '../../../acl/grants.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { findLinked, linksTo, presentRole } from '../../../acl/links.ts';
-import { type AclWriterDeps, rejected, toRow } from '../../../acl/rows.ts';
+import { type AclWriterDeps, toRow } from '../../../acl/rows.ts';
 import { ACL_ROLE_DELETE, ACL_ROLE_SET } from '../../../fsm/commands/acl.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
 import { aclRolesTable } from '../../../state/tables/acl.ts';
@@ -26,13 +26,13 @@ export const aclRoleReads = {
 export function createAclRoleWrites(acl: AclLeader) {
   return {
     'ACL.RoleSet': timed<'ACL.RoleSet'>('acl.role.upsert', async (role, context) => {
-      if (!acl.isPrimary) return acl.passOn('ACL.RoleSet', role, context.options);
+      if (!acl.isPrimary) return acl.forwardToPrimary('ACL.RoleSet', role, context.options);
       const row = roleRow(role, context);
       const { index, result } = await context.propose<AclRole>(ACL_ROLE_SET, { row, isUpdate: role.ID !== '' });
       return { index, value: presentRole(context.reader(), result) };
     }),
     'ACL.RoleDelete': timed<'ACL.RoleDelete'>('acl.role.delete', async ({ id }, context) => {
-      if (!acl.isPrimary) return acl.passOn('ACL.RoleDelete', { id }, context.options);
+      if (!acl.isPrimary) return acl.forwardToPrimary('ACL.RoleDelete', { id }, context.options);
       const { index, result: existed } = await context.propose<boolean>(ACL_ROLE_DELETE, { id });
       if (!existed) throw new LictorError('not-found', 'Cannot find role to delete');
       return { index, value: undefined };

@@ -7,12 +7,13 @@ import {
   type AclTokenFilter,
   ANONYMOUS_ACCESSOR_ID,
   LictorError,
+  rejected,
+  TokenMissingError,
 } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../../../acl/config.ts';
 import type { AclLeader } from '../../../acl/leader.ts';
 import { followLinks, linksTo, presentRole, presentToken } from '../../../acl/links.ts';
-import { rejected, toRow } from '../../../acl/rows.ts';
-import { tokenMissing } from '../../../acl/token-reads.ts';
+import { toRow } from '../../../acl/rows.ts';
 import { createToken, updateToken } from '../../../acl/token-writer.ts';
 import { ACL_TOKEN_DELETE, hasExpired } from '../../../fsm/commands/acl.ts';
 import { isUuid } from '../../../fsm/prepared-query/guards.ts';
@@ -37,7 +38,7 @@ export function createAclTokenReads(config: ServerAclConfig, nodeName: string, c
     },
     'ACL.TokenSelf': (reader, _request, { authorizer }) => {
       const token = readToken(reader, authorizer.accessorId, clock);
-      if (token === undefined) throw tokenMissing();
+      if (token === undefined) throw new TokenMissingError();
       return token;
     },
     'ACL.TokenList': (reader, filter, { authorizer }) => {
@@ -57,7 +58,7 @@ export function createAclTokenWrites(acl: AclLeader) {
   return {
     'ACL.TokenSet': timed<'ACL.TokenSet'>('acl.token.upsert', async (request, context) => {
       const { token, isCreate } = request;
-      if (!token.Local && !isWrittenHere(token.AccessorID, context)) return acl.passOn('ACL.TokenSet', request, context.options);
+      if (!token.Local && !isWrittenHere(token.AccessorID, context)) return acl.forwardToPrimary('ACL.TokenSet', request, context.options);
       if (!acl.hasTokens) throw rejected('Local tokens are disabled');
       if (!isCreate && token.AccessorID !== '') return updateToken(token, context);
       if (token.AuthMethod !== '') throw rejected('AuthMethod field is disallowed outside of login');
@@ -65,9 +66,9 @@ export function createAclTokenWrites(acl: AclLeader) {
       return createToken(token, context);
     }),
     'ACL.TokenClone': timed<'ACL.TokenClone'>('acl.token.clone', async (request, context) => {
-      if (!acl.hasTokens || !isWrittenHere(request.id, context)) return acl.passOn('ACL.TokenClone', request, context.options);
+      if (!acl.hasTokens || !isWrittenHere(request.id, context)) return acl.forwardToPrimary('ACL.TokenClone', request, context.options);
       const original = readToken(context.reader(), request.id, context.clock);
-      if (original === undefined) throw tokenMissing();
+      if (original === undefined) throw new TokenMissingError();
       if (original.AuthMethod !== '') throw rejected('Cannot clone a token created from an auth method');
       return createToken({ ...original, AccessorID: '', SecretID: '', Description: request.description || original.Description }, context);
     }),
@@ -76,7 +77,7 @@ export function createAclTokenWrites(acl: AclLeader) {
       if (id === ANONYMOUS_ACCESSOR_ID) throw rejected('Delete operation not permitted on the anonymous token');
       if (rowKey(id) === rowKey(context.authorizer.accessorId))
         throw rejected("Deletion of the request's authorization token is not permitted");
-      if (!isWrittenHere(id, context)) return acl.passOn('ACL.TokenDelete', { id }, context.options);
+      if (!isWrittenHere(id, context)) return acl.forwardToPrimary('ACL.TokenDelete', { id }, context.options);
       const { index, result: existed } = await context.propose<boolean>(ACL_TOKEN_DELETE, { id });
       if (!existed) throw new LictorError('not-found', 'Cannot find token to delete');
       return { index, value: undefined };

@@ -16,10 +16,10 @@ import {
   type ConfigEntry,
   type HealthCheck,
   type Intention,
-  LictorError,
   type Node,
   type NodeInfo,
   type NodeService,
+  rejected,
   type ServiceInstance,
 } from '@lictor/protocol/internal';
 
@@ -46,7 +46,7 @@ function predicateOver<Row>(type: FilterType): PredicateOf<Row> {
       return compileFilter(expression, type);
     } catch (thrown) {
       if (!(thrown instanceof FilterError)) throw thrown;
-      throw new LictorError('rejected', `Failed to create boolean expression evaluator: ${thrown.message}`, { cause: thrown });
+      throw rejected(`Failed to create boolean expression evaluator: ${thrown.message}`, { cause: thrown });
     }
   };
 }

@@ -1,12 +1,12 @@
 import { findServiceProblems, isAnyAddress, joinProblems } from '@lictor/mesh/internal';
-import { LictorError, type NodeService } from '@lictor/protocol/internal';
+import { LictorError, type NodeService, rejected } from '@lictor/protocol/internal';
 
 /**
  * Validates a node for every kind of write, in Consul's order and with its messages.
  * @throws LictorError `rejected`
  */
 export function assertNode(node: { readonly Node: string; readonly ID: string }): void {
-  if (node.Node === '') throw new LictorError('rejected', 'Must provide node');
+  if (node.Node === '') throw rejected('Must provide node');
   if (node.ID !== '') assertUuid(node.ID, 'Bad node ID: ');
 }
 
@@ -16,14 +16,14 @@ export function assertNode(node: { readonly Node: string; readonly ID: string })
  */
 export function assertService(service: NodeService): void {
   const problems = findServiceProblems(service);
-  if (problems.length > 0) throw new LictorError('rejected', joinProblems(problems));
+  if (problems.length > 0) throw rejected(joinProblems(problems));
   if (service.ID !== '' && service.Service === '') {
-    throw new LictorError('rejected', 'Must provide service name (Service.Service) when service ID is provided');
+    throw rejected('Must provide service name (Service.Service) when service ID is provided');
   }
   if (service.ID === '' && service.Service === '') {
-    throw new LictorError('rejected', 'failed inserting service: failed inserting service: object missing primary index');
+    throw rejected('failed inserting service: failed inserting service: object missing primary index');
   }
-  if (isAnyAddress(service.Address)) throw new LictorError('rejected', 'Invalid service address');
+  if (isAnyAddress(service.Address)) throw rejected('Invalid service address');
 }
 
 const LENGTH = 36;
@@ -32,7 +32,7 @@ const DASHES: readonly number[] = [8, 13, 18, 23];
 /** @throws LictorError `rejected` with `prefix` and the reason of Consul's UUID parser */
 export function assertUuid(text: string, prefix: string): void {
   const reason = uuidProblem(text);
-  if (reason !== undefined) throw new LictorError('rejected', prefix + reason);
+  if (reason !== undefined) throw rejected(prefix + reason);
 }
 
 function uuidProblem(text: string): string | undefined {

@@ -1,4 +1,4 @@
-import { LictorError, type WriteMethod } from '@lictor/protocol/internal';
+import { LictorError, rejected, type WriteMethod } from '@lictor/protocol/internal';
 import type { WriteContext, WriteEndpoint } from '../../types.ts';
 
 /** Records how long `run` takes, in ms, whether it succeeds or fails. */
@@ -20,7 +20,7 @@ export function timed<M extends WriteMethod>(name: string, endpoint: WriteEndpoi
 export function applyFailure(context: string): (thrown: unknown) => never {
   return (thrown) => {
     if (thrown instanceof LictorError && thrown.code === 'rejected') {
-      throw new LictorError('rejected', `${context}: ${thrown.message}`, { cause: thrown });
+      throw rejected(`${context}: ${thrown.message}`, { cause: thrown });
     }
     throw thrown;
   };
