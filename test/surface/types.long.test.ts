@@ -3,7 +3,7 @@
 //   npx tsc -b && npx vitest run test/surface/types.long.test.ts
 //
 // A failure names an export and the use of it that no longer compiles. Mend the type: make a new member optional, and keep a renamed one as
-// a deprecated alias. Only a new variant of a result is no break. List it at the end of types.txt.
+// a deprecated alias. Only a new variant of a result is no break. List it at the end of types.txt. A new RPC method needs no line.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { readArchivedDeclarations, readBuiltDeclarations } from './declarations.ts';
 import { entriesOf, RELEASES, type Release, SurfaceList } from './lists.ts';
 import { ROOT } from './sources.ts';
-import { findTypeBreaks, type NewVariant, withoutVariant } from './types.ts';
+import { findTypeBreaks, type NewVariant, withoutNewRpcMethods, withoutVariant } from './types.ts';
 
 const ARCHIVES: Readonly<Record<Release, string>> = {
   e472a30: 'first-release-types.tgz',
@@ -58,7 +58,8 @@ async function breaksSince(release: Release): Promise<string[]> {
     .slice(Math.max(0, RELEASES.indexOf(release) - 1))
     .flatMap(entriesOf)
     .map(parseVariant);
-  const breaks = await findTypeBreaks(names, released, variants.reduce(withoutVariant, readBuiltDeclarations(ROOT)));
+  const today = variants.reduce(withoutVariant, withoutNewRpcMethods(readBuiltDeclarations(ROOT), released));
+  const breaks = await findTypeBreaks(names, released, today);
   return breaks.map(({ subject, reason }) => `${subject}: ${reason}`);
 }
 

@@ -9,6 +9,7 @@ const CLASS = /^((?:export )?declare (?:abstract )?class (\w+)[^]*?\{\n)([^]*?)^
 /** The compiler indents the members of a class by four spaces, and their further lines by more, except for closing brackets. */
 const MEMBER_START = /^(?= {4}[^\s})\]>])/m;
 const MEMBER_NAME = /^ *(?:(?:static|abstract|private|protected|readonly|get|set) )*([\w#]+|\[[\w.]+\])/;
+const RPC_METHOD = /^ {4}'(\w+\.\w+)': (?:Read|Write|Idempotent)<[^]*?;\n(?! {5}| {4}[}\]>])/gm;
 const ERROR = /^compare\.ts\((\d+),\d+\): error TS\d+: (.*(?:\n .*)*)/gm;
 const MAX_REASON_LENGTH = 200;
 
@@ -74,7 +75,6 @@ export async function findTypeBreaks(names: readonly string[], released: Declara
 
 /** Takes a new variant out of today's union, so that the rest can be compared. Leaving the union out would hide its other changes. */
 export function withoutVariant(today: Declarations, { packageName, type, member, variant }: NewVariant): Declarations {
-  if (type === 'RpcMethod') return withoutRpcMethod(today, variant);
   const union =
     member === undefined
       ? new RegExp(`^((?:export )?type ${type} = )([^]*?);$(?!\\n[ }])`, 'm')
@@ -84,12 +84,12 @@ export function withoutVariant(today: Declarations, { packageName, type, member,
   return new Map(today).set(file, text.replace(union, `$1Exclude<$2, ${variant}>;`));
 }
 
-/** The union `RpcMethod` consists of the keys of the contract, so a new method is taken out of the interface that declares it. */
-function withoutRpcMethod(today: Declarations, quotedName: string): Declarations {
-  const declaration = new RegExp(`^ {4}${quotedName.replaceAll('.', '\\.')}: [^]*?;\\n(?! {5}| {4}[}\\]>])`, 'm');
-  const [file, text] = [...today].find(([file, text]) => /^@lictor\/protocol\/.*contract\./.test(file) && declaration.test(text)) ?? [];
-  if (file === undefined || text === undefined) throw new Error(`types.txt: the RPC contract does not declare ${quotedName}`);
-  return new Map(today).set(file, text.replace(declaration, ''));
+/** A new RPC method is no break. The union `RpcMethod` consists of the keys of the contracts, so those that a release lacked are taken out. */
+export function withoutNewRpcMethods(today: Declarations, released: Declarations): Declarations {
+  const releasedText = [...released].flatMap(([file, text]) => (file.startsWith('@lictor/protocol/') ? text : [])).join();
+  return mapTexts(today, (text) =>
+    text.replace(RPC_METHOD, (declaration, name: string) => (releasedText.includes(`'${name}': `) ? declaration : '')),
+  );
 }
 
 function writeSides(folder: string, released: Declarations, today: Declarations): void {
