@@ -1,12 +1,13 @@
 import '@lictor/protocol/internal/check-node';
 
-export type { TokenPermissions as TokenRights } from './contracts/acl.ts';
 export type {
   AgentMember,
   HttpsIdentity,
   LogStream,
   Membership,
   MetricsView,
+  TokenPermissions as TokenRights,
+  TrafficMeters,
   UserEvent,
   UserEvents,
 } from './contracts/agent.ts';
@@ -26,7 +27,6 @@ export type {
 } from './contracts/cache.ts';
 export type { CheckUpdateStatus, EffectiveService, LocalChecks, LocalServices, RegisterOptions } from './contracts/local.ts';
 export type { AgentPool, AgentPools, PoolCoordinate, PoolEvent, PoolJoin, PoolMember } from './contracts/pool.ts';
-export type { TrafficMeters } from './contracts/traffic.ts';
 export type { DnsHandler } from './dns/handler.ts';
 export { DnsServer, type DnsServerDeps } from './dns/server.ts';
 export type { GrpcPorts } from './grpc/ports.ts';

@@ -1,5 +1,15 @@
 import type { LogLevel } from '@lictor/base';
+import type { TokenCache, TrafficMeter } from '@lictor/mesh/internal';
 import type { CallOptions, Coordinate, FiredEvent, Secret } from '@lictor/protocol/internal';
+
+/** Collects the counts of observed calls, and forwards them to the servers. */
+export interface TrafficMeters {
+  /** The meter that reports with this token. Callers must not keep it. Undefined while too many tokens have unreported counts. */
+  meterOf(token: Secret): Pick<TrafficMeter, 'count' | 'add' | 'noteLoss'> | undefined;
+}
+
+/** Resolves the tokens of callers to their permissions, and reports changes. `TokenCache` describes the methods. */
+export type TokenPermissions = Pick<TokenCache, 'peek' | 'resolve' | 'confirm' | 'watch'>;
 
 /** A member of the gossip pool in the form of /v1/agent/members. */
 export interface AgentMember {

@@ -51,7 +51,7 @@ function readQuestion(bytes: Buffer): { type: number; class: number; encodedName
     if (length >= 0x40) return undefined;
     offset += length + 1;
   }
-  // A request may be kept, so it gets copies instead of parts of the buffer in which it has arrived.
+  // A request may be cached, so it gets copies instead of parts of the buffer in which it has arrived.
   const encodedName = new Uint8Array(bytes.subarray(HEADER_BYTES, offset + 1));
   return { type: bytes.readUInt16BE(offset + 1), class: bytes.readUInt16BE(offset + 3), encodedName };
 }

@@ -119,7 +119,7 @@ class Writer {
   /** Writes the question with its bytes unchanged. Later names do not point to a question that is no valid text. */
   question(question: Question): void {
     const name = wireQuestionOf(question);
-    if (name === null) this.append(question.encodedName);
+    if (name instanceof Uint8Array) this.append(name);
     else this.name(name, false);
   }
 

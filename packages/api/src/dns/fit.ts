@@ -1,6 +1,6 @@
-import { encodeResponse, type EncodeOptions } from './encode.ts';
+import { memoised } from '@lictor/base';
+import { type EncodeOptions, encodeResponse } from './encode.ts';
 import { type AnswerRecord, type DnsRecord, type DnsRequest, type Resolution, TYPE } from './record.ts';
-import { memoized } from './wire.ts';
 
 const DEFAULT_UDP_BYTES = 512;
 const MAX_TCP_BYTES = 65_535;
@@ -98,7 +98,7 @@ function additionalsOf(answers: readonly AnswerRecord[], withMetadata = false): 
   return distinctBy(records, (record) => record);
 }
 
-const identityOf = memoized((record: DnsRecord) => JSON.stringify(record));
+const identityOf = memoised((record: DnsRecord) => JSON.stringify(record));
 
 /** Removes the items whose records are repeated. */
 function distinctBy<T>(items: readonly T[], recordOf: (item: T) => DnsRecord): readonly T[] {

@@ -2,18 +2,16 @@ import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { Secret, ServerRpc } from '@lictor/protocol/internal';
 import type { AgentCache } from '../contracts/index.ts';
-import { type AliasWalk, resolveWithAliases } from './alias-walk.ts';
+import { type AliasWalk, resolveWithAliases } from './follow-names.ts';
 import { type Decoded, decodeRequest } from './decode.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
-import { type Circumstances, encodeKept, KeptResolutions, keyOf, type ResolutionRecording } from './kept-resolutions.ts';
+import { type CacheScope, encodeCached, DnsRecordCache, keyOf, type ResolutionRecording } from './record-cache.ts';
 import { cutDomain, isReverse, isReverseNetwork, parseReverse, trimDot } from './lookup.ts';
 import { CLASS_IN, type ClientSubnet, type DnsRequest, RCODE, type Resolution, TYPE } from './record.ts';
 import { type DnsTransport, recurse, type RecursorOptions } from './recursor.ts';
 import { soaRecord } from './resolve/apex.ts';
 import { NO_SUCH_NAME, resolutionOfError, type ResolveContext } from './resolve/context.ts';
-import { resolveReverse } from './resolve/reverse.ts';
-
-export type { DnsTransport } from './recursor.ts';
+import { resolveReverse } from './resolve/index.ts';
 
 export interface DnsDeps {
   /** The configuration in force; a reload can change it. */
@@ -40,23 +38,23 @@ export interface DnsDeps {
 export type DnsHandler = (message: Buffer, transport: DnsTransport, peer?: string) => Promise<Buffer | undefined>;
 
 export function createDnsHandler(deps: DnsDeps): DnsHandler {
-  const kept = new KeptResolutions();
-  return (message, transport, peer = '') => handleMessage(deps, { message, transport, peer }, kept);
+  const records = new DnsRecordCache();
+  return (message, transport, peer = '') => handleMessage(deps, { message, transport, peer }, records);
 }
 
 export interface ReceivedMessage {
   readonly message: Buffer;
   readonly transport: DnsTransport;
   readonly peer: string;
-  /** Is called when the answer comes from kept records. */
-  readonly onKept?: (() => void) | undefined;
+  /** Is called when the answer comes from cached records. */
+  readonly onCacheHit?: (() => void) | undefined;
 }
 
-/** Answers one message as a `DnsHandler` does. Without `kept`, every question is resolved anew. */
-export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, kept?: KeptResolutions): Promise<Buffer | undefined> {
+/** Answers one message as a `DnsHandler` does. Without `records`, every question is resolved anew. */
+export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, records?: DnsRecordCache): Promise<Buffer | undefined> {
   const startedMs = deps.clock.monotonic();
-  const circumstances = circumstancesOf(deps);
-  const known = kept?.find(keyOf(received.message), circumstances);
+  const scope = cacheScopeOf(deps);
+  const known = records?.find(keyOf(received.message), scope);
   const decoded: Decoded = known === undefined ? decodeRequest(received.message) : { kind: 'request', request: known.request };
   if (decoded.kind === 'malformed') {
     const { id, echoedFlags, notImplemented } = decoded;
@@ -64,9 +62,9 @@ export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, ke
   }
   const { request } = decoded;
   try {
-    if (known === undefined) return await answer(deps, request, received, circumstances, kept?.begin(received.message, circumstances));
-    received.onKept?.();
-    return encodeKept(known, received.message, fitOptions(circumstances.config, received.transport, true), deps.random);
+    if (known === undefined) return await answer(deps, request, received, scope, records?.begin(received.message, scope));
+    received.onCacheHit?.();
+    return encodeCached(known, received.message, fitOptions(scope.config, received.transport, true), deps.random);
   } catch (error) {
     deps.logger.error('dns: request failed', { name: request.question.name, error });
     return bareAnswer(received.message.readUInt16BE(0), request.echoedFlags, RCODE.SERVFAIL);
@@ -75,7 +73,7 @@ export async function handleMessage(deps: DnsDeps, received: ReceivedMessage, ke
   }
 }
 
-export function circumstancesOf(deps: DnsDeps): Circumstances {
+export function cacheScopeOf(deps: DnsDeps): CacheScope {
   const config = deps.config();
   return { config, token: deps.token?.() ?? (config.tokens.dns.isEmpty ? config.tokens.default : config.tokens.dns) };
 }
@@ -88,7 +86,7 @@ async function answer(
   deps: DnsDeps,
   request: DnsRequest,
   { message, transport, peer }: ReceivedMessage,
-  { config, token }: Circumstances,
+  { config, token }: CacheScope,
   recording: ResolutionRecording | undefined,
 ): Promise<Buffer> {
   const { name, type } = request.question;
@@ -114,7 +112,7 @@ async function answer(
     const walk: AliasWalk = { domains, recursors: recursorsOf(config), deps: deps };
     const found = await resolveWithAliases(context, trimDot(name), type, walk).catch(resolutionOfError);
     // An answer without records gets an SOA record, which has the time in it.
-    if (found.answers.length > 0) recording?.keep({ request, resolution: found });
+    if (found.answers.length > 0) recording?.store({ request, resolution: found });
     return fit(withSoa(context, found), true);
   }
   if (isReverse(name)) {

@@ -3,6 +3,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, Logger } from '@lictor/base';
 import { LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
 import type { DnsHandler } from './handler.ts';
+import { withLengthPrefix } from './recursor.ts';
 import { MAX_PENDING, openUdp, type UdpAddress, type UdpPeer } from './udp.ts';
 
 export interface DnsServerDeps {
@@ -102,11 +103,7 @@ export class DnsListener {
         const end = 2 + received.readUInt16BE(0);
         const message = received.subarray(2, end);
         received = received.subarray(end);
-        await this.#answer(message, 'tcp', peer, (reply) => {
-          const length = Buffer.alloc(2);
-          length.writeUInt16BE(reply.length);
-          socket.write(Buffer.concat([length, reply]));
-        });
+        await this.#answer(message, 'tcp', peer, (reply) => socket.write(withLengthPrefix(reply)));
       }
       socket.resume();
     };

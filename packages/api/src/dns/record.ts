@@ -60,7 +60,7 @@ export interface Resolution {
   /** True when other client subnets may get another answer (RFC 7871 section 7.2.1). */
   readonly isForSubnet?: boolean;
   /**
-   * Present when the records follow from one read and the configuration alone, so that they may be kept. It says whether each client gets
+   * Present when the records follow from one read and the configuration alone, so that they may be cached. It says whether each client gets
    * them in another order.
    */
   readonly order?: 'fixed' | 'random' | undefined;

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
-import type { Clock, Random } from '@lictor/base';
+import type { Clock, HostPort, Random } from '@lictor/base';
 import { RCODE } from './record.ts';
 
 export type DnsTransport = 'udp' | 'tcp';
@@ -60,13 +60,8 @@ function ordered({ recursors, strategy }: RecursorOptions, random: Random): read
   return [...recursors.slice(start), ...recursors.slice(0, start)];
 }
 
-interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
-
 /** Parses `host`, `host:port`, `[v6]:port` or an IPv6 address. */
-function parseRecursor(text: string): Endpoint {
+function parseRecursor(text: string): HostPort {
   const bracketed = /^\[(.+)\](?::(\d+))?$/.exec(text);
   if (bracketed !== null) return { host: bracketed[1] ?? '', port: Number(bracketed[2] ?? DNS_PORT) };
   if (isIPv6(text)) return { host: text, port: DNS_PORT };
@@ -74,7 +69,7 @@ function parseRecursor(text: string): Endpoint {
   return colon === -1 ? { host: text, port: DNS_PORT } : { host: text.slice(0, colon), port: Number(text.slice(colon + 1)) };
 }
 
-function askUdp(request: Buffer, { host, port }: Endpoint, timeoutMs: number, clock: Clock): Promise<Buffer | undefined> {
+function askUdp(request: Buffer, { host, port }: HostPort, timeoutMs: number, clock: Clock): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
     const finish = (answer?: Buffer): void => {
@@ -96,14 +91,10 @@ function askUdp(request: Buffer, { host, port }: Endpoint, timeoutMs: number, cl
   });
 }
 
-function askTcp(request: Buffer, { host, port }: Endpoint, timeoutMs: number, clock: Clock): Promise<Buffer | undefined> {
+function askTcp(request: Buffer, { host, port }: HostPort, timeoutMs: number, clock: Clock): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     let received = Buffer.alloc(0);
-    const socket = connect(port, host, () => {
-      const length = Buffer.alloc(2);
-      length.writeUInt16BE(request.length);
-      socket.write(Buffer.concat([length, request]));
-    });
+    const socket = connect(port, host, () => socket.write(withLengthPrefix(request)));
     const finish = (answer?: Buffer): void => {
       timer.cancel();
       socket.destroy();
@@ -134,4 +125,11 @@ function questionBytes(message: Buffer): Buffer {
   let offset = HEADER_BYTES;
   while (offset < message.length && (message[offset] ?? 0) !== 0) offset += (message[offset] ?? 0) + 1;
   return message.subarray(HEADER_BYTES, offset + 5);
+}
+
+/** Over TCP a message follows two bytes with its length (RFC 1035 section 4.2.2). */
+export function withLengthPrefix(message: Buffer): Buffer {
+  const length = Buffer.alloc(2);
+  length.writeUInt16BE(message.length);
+  return Buffer.concat([length, message]);
 }

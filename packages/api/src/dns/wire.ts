@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { memoised } from '@lictor/base';
 import { CLASS_IN, type DnsRecord, type Question, TYPE } from './record.ts';
 
 const MAX_LABEL_BYTES = 63;
@@ -22,17 +23,8 @@ export interface WireRecord {
   readonly data: readonly (Uint8Array | { readonly name: WireName; readonly mayCompress: boolean })[];
 }
 
-/** Remembers a result by the identity of its argument. The records of a kept answer are therefore prepared once, and released with it. */
-export function memoized<Argument extends object, Result>(compute: (argument: Argument) => Result): (argument: Argument) => Result {
-  const results = new WeakMap<Argument, Result>();
-  return (argument) => {
-    let result = results.get(argument);
-    if (result === undefined) results.set(argument, (result = compute(argument)));
-    return result;
-  };
-}
-
-export const wireRecordOf = memoized(
+/** The records of a cached answer are prepared once, and released with it. */
+export const wireRecordOf = memoised(
   (record: DnsRecord): WireRecord => ({
     name: wireNameOf(record.name),
     fields: bytesOfWords([TYPE[record.type], CLASS_IN, ...wordsOf(record.ttlSeconds)]),
@@ -40,10 +32,10 @@ export const wireRecordOf = memoized(
   }),
 );
 
-/** The labels of a question, or null when its name as text does not give its bytes again. */
-export const wireQuestionOf = memoized(({ name, encodedName }: Question): WireName | null => {
+/** The labels of a question, or its bytes when its name as text does not give them again. */
+export const wireQuestionOf = memoised(({ name, encodedName }: Question): WireName | Uint8Array => {
   const labels = wireNameOf(name);
-  return Buffer.concat(labels.map(({ bytes }) => bytes)).equals(encodedName.subarray(0, -1)) ? labels : null;
+  return Buffer.concat(labels.map(({ bytes }) => bytes)).equals(encodedName.subarray(0, -1)) ? labels : encodedName;
 });
 
 function dataOf(record: DnsRecord): WireRecord['data'] {

@@ -23,7 +23,7 @@ export function unary<Pair extends MessagePair>(
 }
 
 /** A server-streaming method. The call stays open after `start` has resolved, so `start` only has to subscribe to changes. */
-export function watching<Pair extends MessagePair>(
+export function serverStreaming<Pair extends MessagePair>(
   pair: Pair,
   start: (request: Request<Pair>, call: GrpcCall, send: (response: Response<Pair>) => Promise<void>) => Promise<void>,
 ): GrpcMethod {
@@ -40,7 +40,10 @@ export function watching<Pair extends MessagePair>(
 }
 
 /** A bidirectional method with one response to each request. */
-export function conversing<Pair extends MessagePair>(pair: Pair, answer: (request: Request<Pair>) => Promise<Response<Pair>>): GrpcMethod {
+export function bidiStreaming<Pair extends MessagePair>(
+  pair: Pair,
+  answer: (request: Request<Pair>) => Promise<Response<Pair>>,
+): GrpcMethod {
   return (call) => forEachMessage(call, async (bytes) => respond(pair, call, await answer(readRequest(pair, bytes))));
 }
 

@@ -8,16 +8,11 @@ import { GrpcServer } from '../grpc/server.ts';
 import { AccessLogService } from '../xds/access-logs.ts';
 import { StreamAdmission } from '../xds/admission.ts';
 import { AdsService } from '../xds/service.ts';
-import { aclService } from './acl.ts';
-import { connectCaService } from './connect-ca.ts';
-import { dataplaneService } from './dataplane.ts';
+import { aclService, connectCaService, dataplaneService, dnsService, serverDiscoveryService } from './consul-services.ts';
 import type { GrpcApiDeps } from './deps.ts';
-import { dnsService } from './dns.ts';
-import { healthService } from './health.ts';
 import { LiveServers } from './live-servers.ts';
 import { proxyService } from './proxy.ts';
-import { reflectionService } from './reflection.ts';
-import { serverDiscoveryService } from './server-discovery.ts';
+import { healthService, reflectionService } from './standard-services.ts';
 
 /** Consul's agents call these internal services to serve an HTTP route. Their messages are not published, so the error names that route. */
 const HTTP_ONLY_SERVICES: GrpcServices = {

@@ -2,7 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { joinHostPort, type Metrics } from '@lictor/base';
 import type { ListenAddress, RuntimeConfig } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol/internal';
-import { listenOn } from '../listen/listen.ts';
+import { listenOn } from '../listen.ts';
 import { createTlsPort, type TlsPortDeps } from './tls-port.ts';
 
 /** Speaks gRPC on the connections that it is given. */

@@ -10,8 +10,8 @@ import type { GrpcSettings } from '@lictor/config/internal';
 import { NO_TOKEN } from '@lictor/protocol/internal';
 import { encodeMessage } from '@lictor/xds/internal';
 import { expect, it, onTestFinished } from 'vitest';
-import { healthService } from '../grpc-api/health.ts';
-import { conversing } from '../grpc-api/methods.ts';
+import { healthService } from '../grpc-api/standard-services.ts';
+import { bidiStreaming } from '../grpc-api/methods.ts';
 import { GrpcServer } from './server.ts';
 
 /** For each of two methods, on a connection that takes 128. */
@@ -29,7 +29,10 @@ function heldBytes(): number {
 
 it('an open call keeps no request that it has answered', async () => {
   const clock = new FakeClock();
-  const methods = { ...healthService(() => []), Converse: conversing('grpc.health.v1.HealthCheck', async () => ({ status: 'SERVING' })) };
+  const methods = {
+    ...healthService(() => []),
+    Converse: bidiStreaming('grpc.health.v1.HealthCheck', async () => ({ status: 'SERVING' })),
+  };
   const settings = { keepaliveIntervalMs: 600_000, keepaliveTimeoutMs: 600_000 } as GrpcSettings;
   const deps = { clock, logger: silentLogger, metrics: silentMetrics, slices: new SliceQueue(clock), defaultToken: () => NO_TOKEN };
   const server = new GrpcServer({ test: methods }, settings, deps);

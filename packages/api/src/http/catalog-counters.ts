@@ -47,8 +47,8 @@ export class RouteCounters {
     }
   }
 
-  /** Counts requests that got a kept answer. */
-  countKept(): void {
+  /** Counts requests that got a cached answer. */
+  countCacheHit(): void {
     this.#begun(1);
     this.#succeeded(1);
   }

@@ -60,7 +60,7 @@ export interface ApiDeps {
   readonly surveyAgents: () => Promise<AgentSurvey>;
   /** Gets the calls that proxies report. */
   readonly traffic: TrafficMeters;
-  /** Records every request. When present, no answer is kept, so that each request passes here. */
+  /** Records every request. When present, no answer is cached, so that each request passes here. */
   readonly audit?: ApiAudit | undefined;
   /** The gRPC ports that are open. */
   readonly grpcPorts: Pick<RuntimeConfig['ports'], 'grpc' | 'grpcTls'>;

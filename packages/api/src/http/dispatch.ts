@@ -8,7 +8,7 @@ import { createRouteCounters, type RouteCounters } from './catalog-counters.ts';
 import type { ApiDeps } from './deps.ts';
 import { ReplyHeadersError } from './errors.ts';
 import type { RequestMessage, Responder } from './exchange.ts';
-import { KeptReplies, type ReplyRecording } from './kept-replies.ts';
+import { HttpResponseCache, type ReplyRecording } from './response-cache.ts';
 import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
 import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
@@ -37,7 +37,7 @@ export class Dispatcher {
   readonly #log: RequestLog;
   readonly #scheduler: ResponseScheduler;
   readonly #admission: Admission;
-  readonly #kept: KeptReplies;
+  readonly #cache: HttpResponseCache;
   readonly #counters: ReadonlyMap<Route | undefined, RouteCounters>;
   readonly #nonApi: NonApiDeps;
   #settings: HttpSettings;
@@ -49,12 +49,13 @@ export class Dispatcher {
     this.#log = new RequestLog(deps.logger);
     this.#scheduler = new ResponseScheduler(new SliceQueue(deps.clock));
     this.#admission = new Admission(deps);
-    this.#kept = new KeptReplies(deps);
+    this.#cache = new HttpResponseCache(deps);
     this.#counters = createRouteCounters(routes, () => deps.config().nodeName, deps.metrics);
     this.#nonApi = {
       isPrefix: (path) => this.#router.isPrefixWithoutSlash(path),
       webHandler: deps.webHandler,
       uiHandler: createUiHandler({
+        routes,
         config: () => deps.config(),
         clock: deps.clock,
         logger: deps.logger,
@@ -79,8 +80,8 @@ export class Dispatcher {
     return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
   }
 
-  #countKept(endpoint: Endpoint): void {
-    this.#counters.get(endpoint.routes.get('GET'))?.countKept();
+  #countCacheHit(endpoint: Endpoint): void {
+    this.#counters.get(endpoint.routes.get('GET'))?.countCacheHit();
   }
 
   #guarded<Result>(connection: { destroy(): void }, serve: () => Result): Result | undefined {
@@ -98,11 +99,11 @@ export class Dispatcher {
     const startedMs = this.#deps.clock.monotonic();
     const settings = this.#currentSettings();
     if (settings.hasOwnDate && !(responder instanceof NodeResponder)) return false;
-    const kept = method === 'GET' ? this.#kept.find(message) : undefined;
-    if (kept !== undefined) {
-      responder.send(kept.answer, this.#blocking.isStopping);
-      this.#countKept(kept.endpoint);
-      this.#finish(kept.endpoint, { message, method, target: kept.target }, startedMs);
+    const cached = method === 'GET' ? this.#cache.find(message) : undefined;
+    if (cached !== undefined) {
+      responder.send(cached.answer, this.#blocking.isStopping);
+      this.#countCacheHit(cached.endpoint);
+      this.#finish(cached.endpoint, { message, method, target: cached.target }, startedMs);
       return true;
     }
     const target = parseTarget(url);
@@ -146,7 +147,7 @@ export class Dispatcher {
     const config = this.#deps.config();
     if (config !== this.#settings.config) {
       this.#settings = createHttpSettings(config, this.#deps.logger);
-      this.#kept.clear();
+      this.#cache.clear();
     }
     return this.#settings;
   }
@@ -221,10 +222,10 @@ export class Dispatcher {
       if (audited !== undefined && !isSafeMethod(request.method)) await audited.identified;
       const route = endpoint.routes.get(request.method);
       const isPureRead = audited === undefined && route?.read !== undefined;
-      const confirming = isPureRead ? this.#kept.confirm(request) : undefined;
+      const confirming = isPureRead ? this.#cache.confirm(request) : undefined;
       const confirmed = confirming && (await confirming);
       if (confirmed !== undefined) {
-        this.#countKept(endpoint);
+        this.#countCacheHit(endpoint);
         if (!responder.isGone) responder.send(confirmed.answer, this.#blocking.isStopping);
         return;
       }
@@ -232,7 +233,7 @@ export class Dispatcher {
         const admitting = this.#admission.write(request);
         permit = admitting instanceof Promise ? await admitting : admitting;
       }
-      const recording = isPureRead ? this.#kept.begin(endpoint, request) : undefined;
+      const recording = isPureRead ? this.#cache.begin(endpoint, request) : undefined;
       const replying = this.#replyTo(endpoint, request, settings, recording);
       const reply = await (this.#counters.get(route)?.count(replying) ?? replying);
       status = reply.status;
@@ -246,7 +247,7 @@ export class Dispatcher {
       if (reply.longBody !== undefined) return await this.#sendLong(reply, reply.longBody, request, responder, settings, recording);
       const encoding = encodeReply(settings.baseHeaders, request, reply);
       const answer = encoding instanceof Promise ? await encoding : encoding;
-      recording?.keep(answer);
+      recording?.store(answer);
       responder.send(answer, this.#blocking.isStopping);
     } catch (thrown) {
       failure = request.refusal ?? LictorError.from(thrown);
@@ -271,7 +272,7 @@ export class Dispatcher {
     if (!body.hasBegun) return;
     try {
       const answer = await encodeReply(baseHeaders, request, { ...reply, body: await body.encode() });
-      recording?.keep(answer);
+      recording?.store(answer);
       permit?.resize(answer.body.length);
       await responder.sendLong(answer, this.#blocking.isStopping);
     } finally {

@@ -16,7 +16,7 @@ export interface WholeMessage {
 
 export type RequestMessage = IncomingMessage | WholeMessage;
 
-/** The parts of a request that decide which kept answer fits it. */
+/** The parts of a request that decide which cached answer fits it. */
 export type RequestHead = Pick<RequestMessage, 'url' | 'headers'>;
 
 /** The way back to the client of one request. */

@@ -6,7 +6,7 @@ import { plainSocketOf } from '@lictor/base/system';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config/internal';
 import { secureContextOptions } from '@lictor/pki/tls';
 import type { HttpsIdentity } from '../contracts/index.ts';
-import { listenOn } from '../listen/listen.ts';
+import { listenOn } from '../listen.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
 import { isLongUploadTimeout } from './request/long-upload.ts';
 

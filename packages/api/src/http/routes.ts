@@ -5,11 +5,8 @@ import { createAgentRoutes } from './v1/agent/index.ts';
 import { catalogRoutes } from './v1/catalog.ts';
 import { configRoutes } from './v1/config.ts';
 import { connectCaRoutes } from './v1/connect/ca.ts';
-import { explainRoutes } from './v1/connect/explain.ts';
-import { instanceRoutes } from './v1/connect/instance.ts';
 import { intentionRoutes } from './v1/connect/intentions.ts';
 import { suggestRoutes } from './v1/connect/suggest.ts';
-import { tapRoutes } from './v1/connect/tap.ts';
 import { trafficRoutes } from './v1/connect/traffic.ts';
 import { coordinateRoutes } from './v1/coordinate.ts';
 import { discoveryChainRoutes } from './v1/discovery-chain.ts';
@@ -19,11 +16,8 @@ import { federationStateRoutes } from './v1/internal/federation-state.ts';
 import { metricsProxyRoutes } from './v1/internal/metrics-proxy.ts';
 import { internalUiRoutes } from './v1/internal/ui.ts';
 import { kvRoutes } from './v1/kv.ts';
-import { gatewayServicesRoutes } from './v1/gateway-services.ts';
 import { operatorRoutes } from './v1/operator.ts';
-import { operatorAutopilotRoutes } from './v1/operator-autopilot.ts';
 import { operatorKeyringRoutes } from './v1/operator-keyring.ts';
-import { operatorRaftRoutes } from './v1/operator-raft.ts';
 import { peeringRoutes } from './v1/peering.ts';
 import { preparedQueryRoutes } from './v1/prepared-query.ts';
 import { serviceVirtualIpRoutes } from './v1/service-virtual-ip.ts';
@@ -36,12 +30,9 @@ const listApiRoutes = () => [
   ...aclRoutes,
   ...createAgentRoutes(),
   ...catalogRoutes,
-  ...gatewayServicesRoutes,
   ...configRoutes,
   ...connectCaRoutes,
-  ...instanceRoutes,
   ...intentionRoutes,
-  ...explainRoutes,
   ...suggestRoutes,
   ...coordinateRoutes,
   ...discoveryChainRoutes,
@@ -52,9 +43,7 @@ const listApiRoutes = () => [
   ...metricsProxyRoutes,
   ...kvRoutes,
   ...operatorRoutes,
-  ...operatorAutopilotRoutes,
   ...operatorKeyringRoutes,
-  ...operatorRaftRoutes,
   ...peeringRoutes,
   ...preparedQueryRoutes,
   ...serviceVirtualIpRoutes,
@@ -62,7 +51,6 @@ const listApiRoutes = () => [
   ...snapshotRoutes,
   ...statusRoutes,
   ...trafficRoutes,
-  ...tapRoutes,
   ...txnRoutes,
 ];
 

@@ -4,7 +4,8 @@ import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
 import { type CheckServiceNode, NO_TOKEN, type Node, type NodeService } from '@lictor/protocol/internal';
 import * as dnsPacket from 'dns-packet';
-import { createDnsHandler, type DnsTransport } from '../dns/handler.ts';
+import { createDnsHandler } from '../dns/handler.ts';
+import type { DnsTransport } from '../dns/recursor.ts';
 import { FakeServerRpc, readReply } from './server-rpc.ts';
 
 export interface DnsQuestionOptions {

@@ -6,7 +6,7 @@ import { LictorError, type ProxySnapshot, type Secret } from '@lictor/protocol/i
 import { type AdsNode, CallCounter, decodeAccessLogs, type LoggedCall } from '@lictor/xds/internal';
 import type { TrafficMeters } from '../contracts/index.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
-import { UpdateLimit } from './update-limit.ts';
+import { UpdateRateLimiter } from './update-limit.ts';
 
 /** The rate for all Envoys of an agent together. Each message costs some extra entries, and large entries are charged by their size. */
 const ENTRIES_PER_SECOND = 10_000;
@@ -20,7 +20,7 @@ export interface AccessLogDeps {
 }
 
 /** The permission of one proxy to send access logs. */
-export interface LogTicket {
+export interface AccessLogGrant {
   readonly name: string;
   /** `node` is the node on which the proxy is registered. */
   update(snapshot: ProxySnapshot, node: string): void;
@@ -45,16 +45,16 @@ interface Reporter {
  */
 export class AccessLogService {
   readonly #deps: AccessLogDeps;
-  readonly #limit: UpdateLimit;
+  readonly #limit: UpdateRateLimiter;
   /** The proxies that may send logs, by their proof. A proxy has two ADS streams during a hot restart. */
   readonly #reporters = new Map<string, readonly Reporter[]>();
 
   constructor(deps: AccessLogDeps) {
     this.#deps = deps;
-    this.#limit = new UpdateLimit(deps.clock, () => ENTRIES_PER_SECOND);
+    this.#limit = new UpdateRateLimiter(deps.clock, () => ENTRIES_PER_SECOND);
   }
 
-  admit(token: Secret, { nodeName, proxyId, holdsToken }: Pick<AdsNode, 'nodeName' | 'proxyId' | 'holdsToken'>): LogTicket {
+  admit(token: Secret, { nodeName, proxyId, holdsToken }: Pick<AdsNode, 'nodeName' | 'proxyId' | 'holdsToken'>): AccessLogGrant {
     const label = Buffer.from(JSON.stringify([nodeName, proxyId])).toString('base64url');
     const proof = proofOf(token, label);
     const reporter: Reporter = { token };

@@ -6,7 +6,7 @@ import type { GrpcCall } from '../grpc/call.ts';
 import type { LeaderGuard } from '../grpc/leader-guard.ts';
 import { StreamPermissions } from '../proxy-streams/stream-permissions.ts';
 import { type CapacityDeps, StreamCapacity, tooManyStreams } from './capacity.ts';
-import { UpdateLimit } from './update-limit.ts';
+import { UpdateRateLimiter } from './update-limit.ts';
 
 export interface AdmissionDeps extends CapacityDeps {
   readonly config: () => RuntimeConfig;
@@ -24,7 +24,7 @@ const MAX_STREAMS = 10_000;
 
 /** The permissions and limits that all gRPC streams of proxies share, whether they carry xDS or snapshots. */
 export class StreamAdmission {
-  readonly updates: UpdateLimit;
+  readonly updates: UpdateRateLimiter;
   readonly #deps: AdmissionDeps;
   readonly #capacity: StreamCapacity;
   #streamCount = 0;
@@ -32,7 +32,7 @@ export class StreamAdmission {
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
     this.#capacity = new StreamCapacity(deps);
-    this.updates = new UpdateLimit(deps.clock, () => deps.config().xdsUpdatesPerSecond);
+    this.updates = new UpdateRateLimiter(deps.clock, () => deps.config().xdsUpdatesPerSecond);
   }
 
   /**

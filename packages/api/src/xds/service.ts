@@ -68,7 +68,7 @@ export class AdsService {
     const logger = this.#deps.logger.with({ proxy: ProxyID });
     const warning = software === 'envoy' ? envoyVersionWarning(version) : undefined;
     if (warning !== undefined) logger.warn(warning);
-    const ticket = proxy.agentCluster === '' ? undefined : this.#deps.accessLogs.admit(call.token, proxy);
+    const grant = proxy.agentCluster === '' ? undefined : this.#deps.accessLogs.admit(call.token, proxy);
     const stream = new AdsStream(call, variant, {
       clock,
       metrics,
@@ -78,7 +78,7 @@ export class AdsService {
       unknownNames: this.#unknownNames,
       encoder: this.#encoder,
       envoyVersion: version,
-      trafficLog: ticket && { cluster: proxy.agentCluster, name: ticket.name },
+      trafficLog: grant && { cluster: proxy.agentCluster, name: grant.name },
     });
     const Stream = {
       Protocol: variant,
@@ -113,7 +113,7 @@ export class AdsService {
       // The snapshot has the private key of its service, and the token was checked only for the former service.
       if (snapshot.Service !== Service) throw new LictorError('rejected', 'The proxy has another service now');
       gapsTimer?.cancel();
-      ticket?.update(snapshot, catalogNode ?? config().nodeName);
+      grant?.update(snapshot, catalogNode ?? config().nodeName);
       stream.offer(snapshot);
     });
     proxyStreams.add(report);
@@ -121,7 +121,7 @@ export class AdsService {
       await Promise.race([following, stream.readRequests()]);
     } finally {
       proxyStreams.delete(report);
-      ticket?.close();
+      grant?.close();
       gapsTimer?.cancel();
     }
   }

@@ -20,14 +20,14 @@ import {
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
 import { reportTime } from '../proxy-streams/report.ts';
-import type { UpdateLimit } from './update-limit.ts';
+import type { UpdateRateLimiter } from './update-limit.ts';
 
 export interface AdsStreamDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly slices: SliceQueue;
-  readonly updates: UpdateLimit;
+  readonly updates: UpdateRateLimiter;
   readonly unknownNames: ByteBudget<GrpcCall>;
   readonly encoder: ResourceEncoder;
   readonly envoyVersion: string;

@@ -1,13 +1,13 @@
 import { FakeClock } from '@lictor/base/testing';
 import { expect, it } from 'vitest';
-import { UpdateLimit } from './update-limit.ts';
+import { UpdateRateLimiter } from './update-limit.ts';
 
 it.each([
   [10, 10, 15],
   [0, 30, 30],
 ])('at %i a second starts %i updates at once, and %i within half a second', async (rate, atOnce, later) => {
   const clock = new FakeClock();
-  const limit = new UpdateLimit(clock, () => rate);
+  const limit = new UpdateRateLimiter(clock, () => rate);
   let started = 0;
   for (let at = 0; at < 30; at++) void limit.wait(new AbortController().signal).then(() => started++);
   await clock.advance(0);
@@ -18,7 +18,7 @@ it.each([
 
 it('gives the turns of callers that have left to those who still wait, in their order and with one timer', async () => {
   const clock = new FakeClock();
-  const limit = new UpdateLimit(clock, () => 10);
+  const limit = new UpdateRateLimiter(clock, () => 10);
   const { signal } = new AbortController();
   const started: string[] = [];
   await limit.wait(signal, 10);
@@ -40,7 +40,7 @@ it('gives the turns of callers that have left to those who still wait, in their 
 
 it('serves a caller that costs more than a second, and lets the next one move up when it leaves', async () => {
   const clock = new FakeClock();
-  const limit = new UpdateLimit(clock, () => 10);
+  const limit = new UpdateRateLimiter(clock, () => 10);
   const leaving = new AbortController();
   const started: number[] = [];
   void limit.wait(leaving.signal, 1_000).catch(() => undefined);

@@ -11,7 +11,7 @@ interface Waiter {
  * A rate for all streams of an agent together, such as `xds.update_max_per_second`. The updates of one second may start at once.
  * A caller is charged only when it starts, so one that leaves the queue delays no other.
  */
-export class UpdateLimit {
+export class UpdateRateLimiter {
   readonly #clock: Clock;
   readonly #perSecond: () => number;
   readonly #queue = new Set<Waiter>();

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
 import type { Addresses } from '@lictor/mesh/internal';
-import { type AnswerRecord, type AliasRecord, type DnsRecord, isWritableName, type Resolution, TYPE } from '../record.ts';
 import { trimDot } from '../lookup.ts';
+import { type AliasRecord, type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
+import { ipv6Groups } from '../wire.ts';
 
 /** The address records of each family. */
 export function addressRecords(name: string, { ipv4, ipv6 }: Addresses, ttlSeconds: number): DnsRecord[] {
@@ -31,23 +32,19 @@ export function toAnswers(records: readonly DnsRecord[]): AnswerRecord[] {
   return records.map((record) => ({ record, additionals: [] }));
 }
 
-export function matchesType(type: number, record: DnsRecord): boolean {
+/** The answer with those records that have the type of the question. */
+export function resolutionWith(type: number, records: readonly DnsRecord[]): Resolution {
+  return { rcode: RCODE.NOERROR, answers: toAnswers(records.filter((record) => matchesType(type, record))), authorities: [] };
+}
+
+function matchesType(type: number, record: DnsRecord): boolean {
   return type === TYPE.ANY || type === TYPE[record.type];
 }
 
 /** The address in the form of `<hex>.addr` names, such as `0a000001`; undefined for other texts. */
-export function hexOfAddress(address: string, ipv6Groups: (address: string) => number[]): string | undefined {
-  switch (isIP(address)) {
-    case 4:
-      return address
-        .split('.')
-        .map((octet) => Number(octet).toString(16).padStart(2, '0'))
-        .join('');
-    case 6:
-      return ipv6Groups(address)
-        .map((group) => group.toString(16).padStart(4, '0'))
-        .join('');
-    default:
-      return undefined;
-  }
+export function hexOfAddress(address: string): string | undefined {
+  const family = isIP(address);
+  if (family === 0) return undefined;
+  const [numbers, digits] = family === 4 ? [address.split('.').map(Number), 2] : [ipv6Groups(address), 4];
+  return numbers.map((number) => number.toString(16).padStart(digits, '0')).join('');
 }

@@ -1,9 +1,8 @@
 import { nodeAddresses } from '@lictor/mesh/internal';
 import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
-import { addressRecords, toAnswers, matchesType } from './address-records.ts';
-import { NO_RECORDS, NO_SUCH_NAME, type ResolveContext } from './context.ts';
+import { addressRecords, resolutionWith } from './address-records.ts';
+import { NO_RECORDS, NO_SUCH_NAME, type ResolveContext, toSeconds } from './context.ts';
 import { healthyInstances } from './service.ts';
-import { toSeconds } from './ttl.ts';
 
 const MAX_NAMESERVERS = 3;
 const CONSUL: Parameters<typeof healthyInstances>[1] = { kind: 'service', service: 'consul', tag: '', datacenter: '' };
@@ -57,5 +56,5 @@ export async function resolveNameserver(context: ResolveContext, name: string, t
   const records = servers
     .slice(0, MAX_NAMESERVERS)
     .flatMap(({ Node: node }) => addressRecords(name, nodeAddresses(context.config, node), ttlSeconds));
-  return { rcode: RCODE.NOERROR, answers: toAnswers(records.filter((record) => matchesType(type, record))), authorities: [] };
+  return resolutionWith(type, records);
 }

@@ -1,13 +1,11 @@
 import { isIP } from 'node:net';
 import type { Lookup } from '../lookup.ts';
-import { type DnsRecord, RCODE, type Resolution } from '../record.ts';
-import { matchesType, toAnswers } from './address-records.ts';
+import type { DnsRecord, Resolution } from '../record.ts';
+import { resolutionWith } from './address-records.ts';
 import { resolveApex, resolveNameserver } from './apex.ts';
-import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
+import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext, toSeconds } from './context.ts';
 import { resolveNode } from './node.ts';
-import { resolveQuery } from './query.ts';
-import { resolveService, resolveVirtual } from './service.ts';
-import { toSeconds } from './ttl.ts';
+import { resolveQuery, resolveService, resolveVirtual } from './service.ts';
 
 /** Resolves a name in the agent's domain. Answers repeat `name` in the spelling of the question. */
 export function resolve(context: ResolveContext, name: string, type: number, lookup: Lookup): Promise<Resolution> {
@@ -36,13 +34,8 @@ export function resolve(context: ResolveContext, name: string, type: number, loo
 }
 
 function resolveAddress(context: ResolveContext, name: string, type: number, address: string): Resolution {
-  const record: DnsRecord = {
-    type: isIP(address) === 4 ? 'A' : 'AAAA',
-    name,
-    address,
-    ttlSeconds: toSeconds(context.config.dns.nodeTtlMs),
-  };
-  return { rcode: RCODE.NOERROR, answers: toAnswers([record].filter((each) => matchesType(type, each))), authorities: [] };
+  const ttlSeconds = toSeconds(context.config.dns.nodeTtlMs);
+  return resolutionWith(type, [{ type: isIP(address) === 4 ? 'A' : 'AAAA', name, address, ttlSeconds }]);
 }
 
 /**
@@ -53,4 +46,18 @@ export async function resolveParent(context: ResolveContext, datacenter: string)
   if (datacenter === '' || datacenter === context.config.datacenter.toLowerCase()) return NO_RECORDS;
   const datacenters = await read(context, 'Catalog.ListDatacenters', {}, '');
   return datacenters.some((each) => each.toLowerCase() === datacenter) ? NO_RECORDS : NO_SUCH_NAME;
+}
+
+/** Resolves the name of the node or service at an address. Undefined when the catalog has none: the question then goes to the recursors. */
+export async function resolveReverse(
+  context: ResolveContext,
+  name: string,
+  type: number,
+  address: string,
+): Promise<Resolution | undefined> {
+  const owner = await read(context, 'Catalog.AddressOwner', { address }, '');
+  if (owner === null) return undefined;
+  const target = `${owner.name}.${owner.kind}.${context.config.datacenter}.${context.domain}`;
+  const record: DnsRecord = { type: 'PTR', name, target, ttlSeconds: 0 };
+  return resolutionWith(type, [record]);
 }

@@ -3,8 +3,7 @@ import type { Node } from '@lictor/protocol/internal';
 import type { Lookup } from '../lookup.ts';
 import { type DnsRecord, RCODE, type Resolution, TYPE } from '../record.ts';
 import { resolutionOf, toAnswers } from './address-records.ts';
-import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
-import { toSeconds } from './ttl.ts';
+import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext, toSeconds } from './context.ts';
 
 /** Resolves `<node>.node[.<dc>]` to the node's address, and to its metadata as TXT. */
 export async function resolveNode(

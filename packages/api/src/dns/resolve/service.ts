@@ -1,14 +1,12 @@
 import { isIP } from 'node:net';
 import { shuffled } from '@lictor/base';
 import { type Addresses, nodeAddresses, serviceAddresses, servicePort } from '@lictor/mesh/internal';
-import { type CheckServiceNode, LictorError } from '@lictor/protocol/internal';
+import { type CheckServiceNode, LictorError, parseDuration } from '@lictor/protocol/internal';
 import { type Lookup, trimDot } from '../lookup.ts';
 import { type AnswerRecord, type DnsRecord, isWritableName, RCODE, type Resolution, TYPE } from '../record.ts';
-import { ipv6Groups } from '../wire.ts';
-import { addressRecords, hexOfAddress, matchesType, resolutionOf, toAnswers } from './address-records.ts';
-import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext } from './context.ts';
+import { addressRecords, hexOfAddress, resolutionOf, resolutionWith } from './address-records.ts';
+import { NO_RECORDS, NO_SUCH_NAME, read, type ResolveContext, serviceTtlSeconds, toSeconds } from './context.ts';
 import { metaRecords } from './node.ts';
-import { serviceTtlSeconds, toSeconds } from './ttl.ts';
 
 type ServiceLookup = Extract<Lookup, { readonly kind: 'service' | 'connect' | 'ingress' | 'virtual' }>;
 
@@ -49,7 +47,7 @@ export function resolveInstances(
   instances: readonly CheckServiceNode[],
   ttlSeconds: number,
 ): Resolution {
-  const places = instances.map((instance) => placeOf(context, instance));
+  const places = instances.map((instance) => addressesOf(context, instance));
   const found =
     type === TYPE.SRV
       ? { answers: instances.flatMap((instance, at) => srvAnswer(context, name, instance, places[at], ttlSeconds) ?? []) }
@@ -57,13 +55,13 @@ export function resolveInstances(
   return { rcode: RCODE.NOERROR, authorities: [], ...found };
 }
 
-interface Place extends Addresses {
+interface InstanceAddresses extends Addresses {
   /** True when this is the address of the node's own name. */
   readonly isNode: boolean;
 }
 
 /** The address of an instance: its own, or its node's when it has none or one that leads back to the question. */
-function placeOf(context: ResolveContext, { Service: service, Node: node }: CheckServiceNode): Place {
+function addressesOf(context: ResolveContext, { Service: service, Node: node }: CheckServiceNode): InstanceAddresses {
   const own = serviceAddresses(context.config, service, node.Datacenter);
   if (own.main !== '' && !context.asked.has(trimDot(own.main).toLowerCase())) return { ...own, isNode: false };
   const host = nodeAddresses(context.config, node);
@@ -76,7 +74,7 @@ function srvAnswer(
   context: ResolveContext,
   name: string,
   instance: CheckServiceNode,
-  place: Place | undefined,
+  place: InstanceAddresses | undefined,
   ttlSeconds: number,
 ): AnswerRecord | undefined {
   const { Node: node, Service: service } = instance;
@@ -97,9 +95,9 @@ interface Target {
   readonly addresses: Addresses;
 }
 
-function targetOf({ domain }: ResolveContext, node: string, origin: string, place: Place): Target | undefined {
+function targetOf({ domain }: ResolveContext, node: string, origin: string, place: InstanceAddresses): Target | undefined {
   const { main } = place;
-  const hex = hexOfAddress(main, ipv6Groups);
+  const hex = hexOfAddress(main);
   if (hex === undefined) {
     const host = trimDot(main);
     return isWritableName(host) ? { name: host, addresses: NO_ADDRESSES } : undefined;
@@ -121,7 +119,7 @@ export async function resolveVirtual(context: ResolveContext, name: string, type
   const address = await virtualIpOf(context, lookup);
   if (address === '') return NO_SUCH_NAME;
   const record: DnsRecord = { type: 'A', name, address, ttlSeconds: toSeconds(context.config.dns.nodeTtlMs) };
-  return { rcode: RCODE.NOERROR, answers: toAnswers([record].filter((each) => matchesType(type, each))), authorities: [], order: 'fixed' };
+  return { ...resolutionWith(type, [record]), order: 'fixed' };
 }
 
 /** In `<svc>.virtual.<name>` the name is that of a datacenter, or else that of a peer. */
@@ -134,4 +132,31 @@ async function virtualIpOf(context: ResolveContext, lookup: ServiceLookup): Prom
     if (LictorError.from(error).code !== 'no-path-to-datacenter') throw error;
     return virtualIpOf(context, { ...lookup, peer: datacenter });
   }
+}
+
+/**
+ * Resolves `<name or id>.query[.<dc>]` to the instances of a prepared query, in its order and with its TTL. After a failover the servers
+ * answer instances of another datacenter.
+ */
+export async function resolveQuery(
+  context: ResolveContext,
+  name: string,
+  type: number,
+  query: string,
+  datacenter: string,
+): Promise<Resolution> {
+  const { config } = context;
+  const agent = { node: config.nodeName, datacenter: config.datacenter, segment: '' };
+  // All clients share one cached answer, so it cannot be sorted by each client's distance.
+  const ip = config.dns.useCache ? '' : context.source;
+  const found = await read(
+    context,
+    'PreparedQuery.Execute',
+    { idOrName: query, limit: 0, connect: false, near: '', ip, agent },
+    datacenter,
+  );
+  if (found.Nodes.length === 0) return NO_SUCH_NAME;
+  const ttl = found.DNS.TTL;
+  const ttlSeconds = ttl === '' ? serviceTtlSeconds(config.dns, found.Service) : toSeconds(parseDuration(ttl) ?? 0);
+  return { ...resolveInstances(context, name, type, found.Nodes, ttlSeconds), isForSubnet: ip !== '' };
 }

@@ -1,5 +1,5 @@
 import type { FitOptions } from '../fit.ts';
-import type { Resolved } from '../kept-resolutions.ts';
+import type { CachedRecords } from '../record-cache.ts';
 import type { UdpPeer } from '../udp.ts';
 
 export interface DnsSetup {
@@ -8,15 +8,15 @@ export interface DnsSetup {
   readonly port: number;
 }
 
-/** The kept records of a question, with the settings by which they are fitted into a datagram. */
-export interface DnsCopy extends Resolved {
+/** The cached records of a question, with the settings by which they are fitted into a datagram. */
+export interface DnsCopy extends CachedRecords {
   readonly options: FitOptions;
   /** The name of the metric that counts the question. */
   readonly metric: string;
 }
 
-/** A question without kept records, which the main thread answers from its own socket. */
-export interface Missed extends UdpPeer {
+/** A question without cached records, which the main thread answers from its own socket. */
+export interface CacheMiss extends UdpPeer {
   /** Each character is one byte. */
   readonly message: string;
 }
@@ -24,6 +24,6 @@ export interface Missed extends UdpPeer {
 export type ToDnsThread = { readonly kind: 'close' };
 
 export type FromDnsThread =
-  | { readonly kind: 'missed'; readonly datagrams: readonly Missed[] }
+  | { readonly kind: 'missed'; readonly datagrams: readonly CacheMiss[] }
   | { readonly kind: 'failed'; readonly reason: string }
   | { readonly kind: 'closed' };

@@ -1,30 +1,30 @@
 import type { MessagePort } from 'node:worker_threads';
 import { type Clock, messageOf, type Random } from '@lictor/base';
-import { Copies } from '../../threads/copies.ts';
-import { encodeKept, keyOf } from '../kept-resolutions.ts';
+import { WorkerCache } from '../../threads/worker-cache.ts';
+import { encodeCached, keyOf } from '../record-cache.ts';
 import { MAX_PENDING, openUdp, type UdpPeer } from '../udp.ts';
-import type { DnsCopy, DnsSetup, FromDnsThread, Missed, ToDnsThread } from './messages.ts';
+import type { DnsCopy, DnsSetup, FromDnsThread, CacheMiss, ToDnsThread } from './messages.ts';
 
-/** Runs in a worker thread. It binds a further socket to the agent's DNS address, and answers the questions whose records are kept. */
+/** Runs in a worker thread. It binds a further socket to the agent's DNS address, and answers the questions whose records are cached. */
 export async function serveDatagrams(setup: DnsSetup, port: MessagePort, clock: Clock, random: Random): Promise<void> {
   const send = (message: FromDnsThread): void => port.postMessage(message);
   const onError = (error: unknown): undefined => {
     send({ kind: 'failed', reason: messageOf(error) });
   };
-  const missed: Missed[] = [];
+  const missed: CacheMiss[] = [];
   let pending = 0;
   let isOpen = true;
 
   const onMessage = (message: Buffer, peer: UdpPeer): void => {
     if (pending >= MAX_PENDING) return;
     pending++;
-    const lookup = copies.lookUp(keyOf(message));
-    copies.afterRound((tookMs) => {
+    const lookup = cache.lookUp(keyOf(message));
+    cache.afterRound((tookMs) => {
       pending--;
       const copy = lookup.confirmed;
       if (copy === undefined || !isOpen) return passOn(message, peer);
-      socket?.send(encodeKept(copy, message, copy.options, random), peer.port, peer.address);
-      copies.count(copy.metric, tookMs);
+      socket?.send(encodeCached(copy, message, copy.options, random), peer.port, peer.address);
+      cache.count(copy.metric, tookMs);
     });
   };
 
@@ -42,13 +42,13 @@ export async function serveDatagrams(setup: DnsSetup, port: MessagePort, clock: 
 
   const socket = await openUdp({ ...setup, isShared: true }, { onMessage, onError }).catch(onError);
   // The port delivers messages from its first listener on, so all listeners are added in one turn.
-  const copies = new Copies<DnsCopy>(port, clock);
+  const cache = new WorkerCache<DnsCopy>(port, clock);
   port.once('close', close).on('message', (message: ToDnsThread) => {
     if (message.kind !== 'close') return;
     close();
-    copies.afterRound(() => {
+    cache.afterRound(() => {
       sendMissed();
-      copies.sendTally();
+      cache.sendReport();
       send({ kind: 'closed' });
     });
   });

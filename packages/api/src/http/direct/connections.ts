@@ -3,7 +3,6 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@lictor/base';
 import { SliceQueue, WriteBatch } from '@lictor/base/system';
 import { DirectConnection, type DirectOptions } from './connection.ts';
-import { LastLines } from './last-lines.ts';
 
 export interface DirectDeps extends Pick<DirectOptions, 'maxHeaderBytes' | 'serve'> {
   readonly clock: Clock;
@@ -46,5 +45,28 @@ export class DirectConnections {
     socket.allowHalfOpen = true;
     const connection: DirectConnection = new DirectConnection(socket, options, () => this.#connections.delete(connection));
     this.#connections.add(connection);
+  }
+}
+
+/** Makes the lines that end the head of an answer as `node:http` does: the date, the connection's headers and the empty line. */
+class LastLines {
+  readonly #clock: Clock;
+  readonly #keepAliveLines: string;
+  #second = Number.NaN;
+  #dateLine = '';
+
+  constructor(clock: Clock, keepAliveMs: number) {
+    this.#clock = clock;
+    this.#keepAliveLines = `Connection: keep-alive\r\nKeep-Alive: timeout=${keepAliveMs / 1000}\r\n\r\n`;
+  }
+
+  /** @param isLast is true when the connection closes after the answer */
+  of(isLast: boolean): string {
+    const second = Math.floor(this.#clock.now() / 1000);
+    if (second !== this.#second) {
+      this.#second = second;
+      this.#dateLine = `Date: ${new Date(second * 1000).toUTCString()}\r\n`;
+    }
+    return this.#dateLine + (isLast ? 'Connection: close\r\n\r\n' : this.#keepAliveLines);
   }
 }

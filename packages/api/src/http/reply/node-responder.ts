@@ -5,7 +5,7 @@ import { constants, createGzip } from 'node:zlib';
 import { KEEP_ALIVE_TIMEOUT_MS, type Responder } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import type { Answer } from './answer.ts';
-import { acceptsGzip } from './gzip.ts';
+import { acceptsGzip } from './encode-reply.ts';
 import { GZIP_TYPE, type Reply, type StreamWriter } from './reply.ts';
 import { writeLong } from './write-long.ts';
 

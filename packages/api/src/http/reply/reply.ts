@@ -1,4 +1,5 @@
 import type { QueryMeta } from '@lictor/protocol/internal';
+import { encodeJson } from './encode-json.ts';
 import { isLongBody, type LongBody } from './sliced-json.ts';
 
 /** Names and values in turn: the flat form that `writeHead` accepts without building an object. */
@@ -58,6 +59,11 @@ export function jsonReply(body: string | Buffer | LongBody, headers: HeaderList 
   return { status, contentType: JSON_TYPE, headers, body };
 }
 
+/** Answers with a value as JSON, indented when the request asks for that. */
+export function valueReply({ indent }: { readonly indent: boolean }, value: unknown, headers?: HeaderList, status?: number): Reply {
+  return jsonReply(encodeJson(value, indent), headers, status);
+}
+
 export function textReply(status: number, body: string, headers: HeaderList = NO_HEADERS): Reply {
   return { status, contentType: TEXT_TYPE, headers, body };
 }
@@ -66,7 +72,11 @@ export function streamReply(contentType: string, stream: StreamWriter): Reply {
   return { status: 200, contentType, headers: NO_HEADERS, body: '', stream };
 }
 
-const EFFECTIVE: Readonly<Record<QueryMeta['consistency'], string>> = { default: 'leader', consistent: 'consistent', stale: 'stale' };
+export const CONSISTENCY_LEVELS: Readonly<Record<QueryMeta['consistency'], string>> = {
+  default: 'leader',
+  consistent: 'consistent',
+  stale: 'stale',
+};
 
 export const LAST_CONTACT_HEADER = 'X-Consul-Lastcontact';
 
@@ -93,6 +103,6 @@ export function metaHeaders(meta: QueryMeta): string[] {
 /** Adds the effective consistency, which catalog, health, match and usage reads report. */
 export function catalogMetaHeaders(meta: QueryMeta): string[] {
   const headers = metaHeaders(meta);
-  headers.push('X-Consul-Effective-Consistency', EFFECTIVE[meta.consistency]);
+  headers.push('X-Consul-Effective-Consistency', CONSISTENCY_LEVELS[meta.consistency]);
   return headers;
 }

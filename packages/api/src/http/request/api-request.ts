@@ -1,6 +1,7 @@
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { Authorizer } from '@lictor/mesh/internal';
 import { type LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
+import { badRequest } from '../errors.ts';
 import type { RequestHead, RequestMessage } from '../exchange.ts';
 import type { QueryString, RequestTarget } from './target.ts';
 
@@ -30,7 +31,8 @@ export class ApiRequest {
   accessCheck: AccessCheck | undefined;
   /** The error with which `accessCheck` has ended the wait. */
   refusal: LictorError | undefined;
-  readonly #config: RuntimeConfig;
+  /** The configuration in force when the request came in. */
+  readonly config: RuntimeConfig;
   readonly #scope: RequestScope;
   #token: Secret | undefined;
   #signal: AbortSignal | undefined;
@@ -49,13 +51,8 @@ export class ApiRequest {
     this.target = target;
     this.pathSuffix = pathSuffix;
     this.query = query;
-    this.#config = config;
+    this.config = config;
     this.#scope = scope;
-  }
-
-  /** The configuration in force when the request came in. */
-  get config(): RuntimeConfig {
-    return this.#config;
   }
 
   /** The header's value. Names are in lower case. Node joins repeated headers with `, `. */
@@ -72,7 +69,7 @@ export class ApiRequest {
 
   /** True when JSON is indented: for `?pretty`, and always with -dev. */
   get indent(): boolean {
-    return (this.#config.devMode || this.query.has('pretty')) && this.#scope.isCompact !== true;
+    return (this.config.devMode || this.query.has('pretty')) && this.#scope.isCompact !== true;
   }
 
   /** Aborts when the client disconnects, the agent stops or `accessCheck` fails. It is created on first use, because most requests never wait. */
@@ -98,7 +95,7 @@ export class ApiRequest {
   }
 
   get datacenter(): string {
-    return this.query.get('datacenter') || this.query.get('dc') || this.#config.datacenter;
+    return this.query.get('datacenter') || this.query.get('dc') || this.config.datacenter;
   }
 
   #findToken(): Secret {
@@ -120,4 +117,10 @@ function readToken(request: ApiRequest): Secret {
 function bearerToken(header: string): string {
   const match = /^bearer +([^ ]*)/i.exec(header);
   return match?.[1] ?? '';
+}
+
+/** The id or name at the end of the path. */
+export function requireSuffix({ pathSuffix }: ApiRequest, what: string): string {
+  if (pathSuffix === '') throw badRequest(`Missing ${what}`);
+  return pathSuffix;
 }

@@ -10,7 +10,7 @@ import type { RequestMessage } from '../exchange.ts';
 export function readBody(
   message: RequestMessage,
   limitBytes: number,
-  tooLarge: (sizeBytes: number | undefined) => string,
+  tooLarge = (_sizeBytes: number | undefined) => `Request body too large, max size: ${limitBytes} bytes.`,
 ): Promise<Buffer> {
   const announced = announcedLength(message);
   if (announced !== undefined && announced > limitBytes) {

@@ -37,7 +37,7 @@ export async function readJson(request: ApiRequest, options: JsonBodyOptions = {
 
 /** The body's bytes, up to the limit. */
 export function readJsonBytes(request: ApiRequest, { limitBytes = JSON_BODY_MAX_BYTES }: JsonBodyOptions = {}): Promise<Buffer> {
-  return readBody(request.message, limitBytes, () => `Request body too large, max size: ${limitBytes} bytes.`);
+  return readBody(request.message, limitBytes);
 }
 
 export function parseJson(body: Buffer, fail: (reason: string) => LictorError): unknown {

@@ -1,7 +1,8 @@
 import type { AclAccess, AclResource } from '@lictor/mesh/internal';
-import type { ReadSources } from '../../kept/recorded-reads.ts';
-import type { Reply } from '../reply/reply.ts';
+import type { ReadSources } from '../../cache/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
+import type { Operation } from '../openapi/operation.ts';
+import type { Reply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 
 export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -27,6 +28,8 @@ export interface Route {
   readonly path: string;
   readonly acl: AclRule;
   readonly handle: Handler;
+  /** Describes an endpoint that Consul does not have. */
+  readonly openApi?: Operation;
   /** True for answers that have no end. They are compressed and measured differently. */
   readonly streams?: boolean;
   /**
@@ -36,7 +39,7 @@ export interface Route {
   readonly methodsOf?: (pathSuffix: string) => readonly HttpMethod[];
   /** True for reads that are no GET: they are logged like reads. */
   readonly isRead?: boolean;
-  /** The handler again, when its answers may be kept. `pureRead` sets both. */
+  /** The handler again, when its answers may be cached. `pureRead` sets both. */
   readonly read?: PureRead;
 }
 
@@ -46,7 +49,7 @@ export type Handler = (request: ApiRequest, deps: ApiDeps) => Reply | Promise<Re
 /** A handler whose answer follows from the request, the configuration and what it reads, and that does nothing else. */
 export type PureRead = (request: ApiRequest, sources: ReadSources) => Promise<Reply>;
 
-/** Declares the handler of a GET whose encoded answers may be kept. The route's rule must be one that the servers enforce. */
+/** Declares the handler of a GET whose encoded answers may be cached. The route's rule must be one that the servers enforce. */
 export function pureRead(read: PureRead): { readonly handle: Handler; readonly read: PureRead } {
   return { handle: read, read };
 }

@@ -26,7 +26,7 @@ export class Router {
   #deepestPrefix = 0;
 
   constructor(routes: readonly Route[]) {
-    for (const [path, group] of groupByPath(routes)) {
+    for (const [path, group] of Map.groupBy(routes, (route) => route.path)) {
       const endpoint = createEndpoint(path, group);
       if (!path.endsWith('/')) {
         this.#exact.set(path, endpoint);
@@ -56,16 +56,6 @@ export class Router {
   }
 }
 
-function groupByPath(routes: readonly Route[]): Map<string, Route[]> {
-  const groups = new Map<string, Route[]>();
-  for (const route of routes) {
-    const group = groups.get(route.path);
-    if (group === undefined) groups.set(route.path, [route]);
-    else group.push(route);
-  }
-  return groups;
-}
-
 const MEASURED_METHODS: readonly string[] = ['GET', 'PUT', 'POST', 'DELETE', 'OPTIONS'];
 
 function createEndpoint(path: string, routes: readonly Route[]): Endpoint {
@@ -73,7 +63,7 @@ function createEndpoint(path: string, routes: readonly Route[]): Endpoint {
   assert(byMethod.size === routes.length, `two routes for one method of ${path}`);
   assert(
     routes.every(({ read, method, acl }) => read === undefined || (method === 'GET' && acl.by === 'server')),
-    `a kept answer of ${path} would skip a check of the agent`,
+    `a cached answer of ${path} would skip a check of the agent`,
   );
   const pathLabel = path.slice(1).replaceAll('/', '_');
   return {

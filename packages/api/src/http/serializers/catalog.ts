@@ -15,7 +15,7 @@ export const serializeServiceInstances: SlicedSerializer<readonly ServiceInstanc
 export const serializeHealthService: SlicedSerializer<readonly CheckServiceNode[]> = sharedListSerializer(checkServiceNodeJson);
 export const serializeNodeServices: Serializer<NodeServices> = sharedSerializer((found) => ({
   Node: nodeJson(found.Node),
-  Services: mapRecord(sortedRecord(found.Services), serviceJson),
+  Services: Object.fromEntries(Object.entries(sortedRecord(found.Services)).map(([id, service]) => [id, serviceJson(service)])),
 }));
 /** GET /v1/catalog/node-services/:node: the services as a list. */
 export const serializeNodeServiceList: Serializer<NodeServices> = sharedSerializer((found) => ({
@@ -45,11 +45,5 @@ function sortedRecord<T>(record: Readonly<Record<string, T>>): Record<string, T>
     const value = record[key];
     if (value !== undefined) out[key] = value;
   }
-  return out;
-}
-
-function mapRecord<T, U>(record: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> {
-  const out = Object.create(null) as Record<string, U>;
-  for (const [key, value] of Object.entries(record)) out[key] = map(value);
   return out;
 }

@@ -11,6 +11,7 @@ import { sharedListSerializer, type SlicedSerializer } from '../reply/serializer
 import { type Body, encodeList, wholeBody } from '../reply/sliced-json.ts';
 import { txnServiceJson } from './catalog.ts';
 import { checkJson } from './check.ts';
+import { queryMetaJson } from './query-meta.ts';
 import { nodeJson } from './rows.ts';
 
 export const preparedQueryJson = schema.encoder(preparedQueryDefinition);
@@ -37,15 +38,7 @@ export async function encodeExecution(result: PreparedQueryResult, meta: QueryMe
 
 /** The metadata of the read, which Consul repeats in the body of these answers. */
 function metaJson(meta: QueryMeta): object {
-  return {
-    Index: meta.index,
-    LastContact: Math.round(meta.lastContactMs * 1e6),
-    KnownLeader: meta.knownLeader,
-    ConsistencyLevel: meta.consistency === 'default' ? 'leader' : meta.consistency,
-    NotModified: false,
-    Backend: 0,
-    ResultsFilteredByACLs: meta.resultsFilteredByAcls,
-  };
+  return { ...queryMetaJson(meta), LastContact: Math.round(meta.lastContactMs * 1e6) };
 }
 
 /** Consul's answer has null for empty lists here. */

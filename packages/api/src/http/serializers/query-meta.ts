@@ -1,6 +1,5 @@
 import type { QueryMeta } from '@lictor/protocol/internal';
-
-const LEVELS = { default: 'leader', consistent: 'consistent', stale: 'stale' } as const;
+import { CONSISTENCY_LEVELS } from '../reply/reply.ts';
 
 /** The metadata of a read as fields of the body, for the routes at which Consul answers with its RPC type. */
 export function queryMetaJson(meta: QueryMeta): object {
@@ -8,7 +7,7 @@ export function queryMetaJson(meta: QueryMeta): object {
     Index: meta.index,
     LastContact: Math.trunc(meta.lastContactMs),
     KnownLeader: meta.knownLeader,
-    ConsistencyLevel: LEVELS[meta.consistency],
+    ConsistencyLevel: CONSISTENCY_LEVELS[meta.consistency],
     NotModified: false,
     Backend: 0,
     ResultsFilteredByACLs: meta.resultsFilteredByAcls,

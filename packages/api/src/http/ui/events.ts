@@ -1,7 +1,7 @@
 import { LictorError } from '@lictor/protocol/internal';
 import type { FastifyInstance } from 'fastify';
 import { badRequest } from '../errors.ts';
-import { acceptsGzip } from '../reply/gzip.ts';
+import { acceptsGzip } from '../reply/encode-reply.ts';
 import type { UiDeps } from './deps.ts';
 import { EventStream } from './event-stream.ts';
 import { watchPath } from './watch-path.ts';

@@ -1,16 +1,15 @@
 import { translateInstances, translateNodes, translateNodeServices } from '@lictor/mesh/internal';
 import { deregisterRequest, registerRequest } from '@lictor/protocol/internal';
-import type { ReadSources } from '../../kept/recorded-reads.ts';
+import type { ReadSources } from '../../cache/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { catalogMetaHeaders, jsonReply, type Reply, TRUE_REPLY } from '../reply/reply.ts';
+import { catalogMetaHeaders, jsonReply, type Reply, TRUE_REPLY, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace, refusePartition } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
 import { parseReadParameters, readOptions } from '../request/read-options.ts';
 import { write } from '../request/write.ts';
-import { acl, pureRead, type Route } from '../routing/route.ts';
+import { acl, pureRead, type PureRead, type Route } from '../routing/route.ts';
 import {
   serializeNodes,
   serializeNodeServiceList,
@@ -28,20 +27,11 @@ export const catalogRoutes = [
   { method: 'GET', path: '/v1/catalog/datacenters', acl: acl.none, handle: datacenters },
   { method: 'GET', path: '/v1/catalog/nodes', acl: acl.server('node', 'read'), ...pureRead(nodes) },
   { method: 'GET', path: '/v1/catalog/services', acl: acl.server('service', 'read'), ...pureRead(services) },
-  {
-    method: 'GET',
-    path: '/v1/catalog/service/',
-    acl: acl.server('service', 'read'),
-    ...pureRead((request, deps) => service(request, deps, false)),
-  },
-  {
-    method: 'GET',
-    path: '/v1/catalog/connect/',
-    acl: acl.server('service', 'read'),
-    ...pureRead((request, deps) => service(request, deps, true)),
-  },
+  { method: 'GET', path: '/v1/catalog/service/', acl: acl.server('service', 'read'), ...pureRead(service(false)) },
+  { method: 'GET', path: '/v1/catalog/connect/', acl: acl.server('service', 'read'), ...pureRead(service(true)) },
   { method: 'GET', path: '/v1/catalog/node/', acl: acl.server('node', 'read'), ...pureRead(node) },
   { method: 'GET', path: '/v1/catalog/node-services/', acl: acl.server('node', 'read'), ...pureRead(nodeServices) },
+  { method: 'GET', path: '/v1/catalog/gateway-services/', acl: acl.server('service', 'read'), handle: gatewayServices },
 ] as const satisfies readonly Route[];
 
 /** Fields of Consul's types that this endpoint ignores. Clients send back the fields that they have read. A `Token` in a body grants nothing. */
@@ -79,7 +69,7 @@ async function deregister(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function datacenters(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value, cacheHeaders: headers } = await readThroughCache('Catalog.ListDatacenters', {}, request, deps);
-  return jsonReply(encodeJson(value, request.indent), headers);
+  return valueReply(request, value, headers);
 }
 
 async function nodes(request: ApiRequest, deps: ReadSources): Promise<Reply> {
@@ -97,14 +87,15 @@ async function services(request: ApiRequest, deps: ReadSources): Promise<Reply> 
   return catalogReply(result, await serializeServices(result.value, request.indent));
 }
 
-async function service(request: ApiRequest, deps: ReadSources, connect: boolean): Promise<Reply> {
-  refuseNamespace(request);
-  const parameters = parseReadParameters(request);
-  if (request.pathSuffix === '') throw badRequest('Missing service name');
-  const query = { ...serviceQuery(request, request.pathSuffix), ...(connect ? { connect } : {}) };
-  const result = await withFailedMeta(readThroughCache('Catalog.ServiceNodes', query, request, deps, parameters));
-  const shown = translateInstances(request.config, request.datacenter, result.value);
-  return catalogReply(result, await serializeServiceInstances(shown, request.indent));
+function service(connect: boolean): PureRead {
+  return async (request, deps) => {
+    refuseNamespace(request);
+    const parameters = parseReadParameters(request);
+    const query = { ...serviceQuery(request), ...(connect ? { connect } : {}) };
+    const result = await withFailedMeta(readThroughCache('Catalog.ServiceNodes', query, request, deps, parameters));
+    const shown = translateInstances(request.config, request.datacenter, result.value);
+    return catalogReply(result, await serializeServiceInstances(shown, request.indent));
+  };
 }
 
 async function node(request: ApiRequest, deps: ReadSources): Promise<Reply> {
@@ -132,5 +123,14 @@ async function nodeServices(request: ApiRequest, deps: ReadSources): Promise<Rep
   // Consul answers null without instances, but an empty list when a filter left none.
   const none =
     value === null ? { Node: null, Services: null } : { Node: nodeJson(value.Node), Services: request.query.get('filter') ? [] : null };
-  return jsonReply(encodeJson(none, request.indent), catalogMetaHeaders(meta));
+  return valueReply(request, none, catalogMetaHeaders(meta));
+}
+
+/** GET /v1/catalog/gateway-services/:gateway: the services that config entries link to the gateway. */
+async function gatewayServices(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const options = readOptions(request);
+  if (request.pathSuffix === '') throw badRequest('Missing gateway name');
+  const { value, meta } = await deps.server.call('Catalog.GatewayServices', { gateway: request.pathSuffix }, options);
+  return valueReply(request, value, catalogMetaHeaders(meta));
 }

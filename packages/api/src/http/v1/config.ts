@@ -1,8 +1,8 @@
 import { parseConfigEntry, validateExtensions } from '@lictor/mesh/internal';
 import { type ConfigEntry, jsonInteger, LictorError, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { booleanReply, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';
+import * as openApi from '../openapi/operation.ts';
+import { booleanReply, jsonReply, metaHeaders, type Reply, valueReply } from '../reply/reply.ts';
 import { type Serializer, sharedListSerializer, sharedSerializer, type SlicedSerializer } from '../reply/serializer.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
@@ -11,12 +11,36 @@ import { readOptions } from '../request/read-options.ts';
 import { parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { plainRead } from './read.ts';
+
+/** GET /v1/config-replication, Lictor's own endpoint. */
+const replicationStatus = plainRead('ConfigEntry.ReplicationStatus', {});
+
+const APPLY_CONFIG_ENTRIES: openApi.Operation = {
+  id: 'applyConfigEntries',
+  summary: 'Write all of the config entries, or none',
+  parameters: [openApi.query('plan', 'Only show the changes.', openApi.TRUE), openApi.dc],
+  body: openApi.listOf(openApi.named('ConfigEntry')),
+  answer: openApi.listOf(openApi.named('ConfigEntryChange')),
+};
+const GET_CONFIG_REPLICATION: openApi.Operation = {
+  id: 'getConfigReplication',
+  summary: 'Show how far the config entries of the primary datacenter have been copied',
+  parameters: [openApi.dc],
+  answer: openApi.named('ConfigReplicationStatus'),
+};
 
 /** /v1/config. The ACL rule depends on the entry's kind, so the servers decide. */
 export const configRoutes = [
   { method: 'PUT', path: '/v1/config', acl: acl.server('service', 'write'), handle: apply },
-  { method: 'PUT', path: '/v1/config-batch', acl: acl.server('service', 'write'), handle: applyBatch },
-  { method: 'GET', path: '/v1/config-replication', acl: acl.server('operator', 'read'), handle: replicationStatus },
+  { method: 'PUT', path: '/v1/config-batch', acl: acl.server('service', 'write'), handle: applyBatch, openApi: APPLY_CONFIG_ENTRIES },
+  {
+    method: 'GET',
+    path: '/v1/config-replication',
+    acl: acl.server('operator', 'read'),
+    handle: replicationStatus,
+    openApi: GET_CONFIG_REPLICATION,
+  },
   { method: 'GET', path: '/v1/config/', acl: acl.server('service', 'read'), handle: get },
   { method: 'DELETE', path: '/v1/config/', acl: acl.server('service', 'write'), handle: remove },
 ] as const satisfies readonly Route[];
@@ -53,13 +77,7 @@ async function applyBatch(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const entries = await readJsonBody(request, schema.list(schema.record(schema.unknown())));
   for (const entry of entries) await refuseUnknownEnvoyFields(entry);
   const changes = await write('ConfigEntry.ApplyBatch', { entries, isPlan: request.query.has('plan') }, request, deps);
-  return jsonReply(encodeJson(changes, request.indent));
-}
-
-/** GET /v1/config-replication, Lictor's own endpoint. */
-async function replicationStatus(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value } = await deps.server.call('ConfigEntry.ReplicationStatus', {}, readOptions(request));
-  return jsonReply(encodeJson(value, request.indent));
+  return valueReply(request, changes);
 }
 
 async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

@@ -1,7 +1,6 @@
 import { coordinateUpdateRequest, type NodeCoordinate, nodeCoordinate, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { absentReply, EMPTY_REPLY, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';
+import { absentReply, EMPTY_REPLY, metaHeaders, type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refusePartition } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
@@ -25,14 +24,14 @@ async function datacenters(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     AreaID,
     Coordinates: Coordinates.map((coordinate) => coordinateJson({ ...coordinate, Segment: '' })),
   }));
-  return jsonReply(encodeJson(body, request.indent));
+  return valueReply(request, body);
 }
 
 async function nodes(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refusePartition(request);
   const { value, meta } = await withFailedMeta(deps.server.call('Coordinate.ListNodes', {}, options));
-  return jsonReply(encodeJson(inSegment(request, value), request.indent), metaHeaders(meta));
+  return valueReply(request, inSegment(request, value), metaHeaders(meta));
 }
 
 async function node(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -42,7 +41,7 @@ async function node(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const found = inSegment(request, value);
   // Consul omits these headers unless the client accepts gzip, but a blocking query needs its index in both cases.
   if (found.length === 0) return absentReply(metaHeaders(meta));
-  return jsonReply(encodeJson(found, request.indent), metaHeaders(meta));
+  return valueReply(request, found, metaHeaders(meta));
 }
 
 const coordinateJson = schema.encoder(nodeCoordinate);

@@ -2,8 +2,7 @@ import { indexOfEvents } from '@lictor/mesh/internal';
 import { firedEvent, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../reply/reply.ts';
+import { type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { parseIndex, parseWait } from '../request/read-options.ts';
@@ -25,7 +24,7 @@ const encodeEvent = schema.encoder(schema.completeObject({ ...firedEvent.fields,
 async function fire(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { query, pathSuffix: name } = request;
   if (name === '') throw badRequest('Missing name');
-  const body = await readBody(request.message, PAYLOAD_MAX_BYTES, () => `Request body too large, max size: ${PAYLOAD_MAX_BYTES} bytes.`);
+  const body = await readBody(request.message, PAYLOAD_MAX_BYTES);
   const wanted = {
     Name: name,
     Payload: body.length === 0 ? null : body,
@@ -34,7 +33,7 @@ async function fire(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     TagFilter: query.get('tag'),
   };
   const event = await deps.events.fire(wanted, { token: request.token, datacenter: request.datacenter });
-  return jsonReply(encodeJson(encodeEvent({ ...event, LTime: 0 }), request.indent));
+  return valueReply(request, encodeEvent({ ...event, LTime: 0 }));
 }
 
 /** The index is computed from the events that the token may read, so that hidden events neither change it nor end the wait. */
@@ -58,7 +57,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     const shownIndex = items.length === all.length ? allIndex : indexOfEvents(items);
     const restMs = deadlineMs - deps.clock.monotonic();
     if (shownIndex !== index || restMs <= 0 || isWaitOver) {
-      return jsonReply(encodeJson(items.map(encodeEvent), request.indent), ['X-Consul-Index', String(shownIndex), ...headers]);
+      return valueReply(request, items.map(encodeEvent), ['X-Consul-Index', String(shownIndex), ...headers]);
     }
     await deps.events.waitForChange(allIndex, restMs, name, request.signal);
     isWaitOver = deps.events.index(name) === allIndex;

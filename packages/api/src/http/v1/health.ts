@@ -1,13 +1,13 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { CheckStatus, ServiceQuery } from '@lictor/protocol/internal';
-import type { ReadSources } from '../../kept/recorded-reads.ts';
+import type { ReadSources } from '../../cache/recorded-reads.ts';
 import { badRequest } from '../errors.ts';
 import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';
-import type { ApiRequest } from '../request/api-request.ts';
+import { type ApiRequest, requireSuffix } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { parseReadParameters, readOptions } from '../request/read-options.ts';
 import { parseGoBoolean } from '../request/strconv.ts';
-import { acl, pureRead, type Route } from '../routing/route.ts';
+import { acl, pureRead, type PureRead, type Route } from '../routing/route.ts';
 import { serializeHealthService } from '../serializers/catalog.ts';
 import { serializeChecks } from '../serializers/check.ts';
 import { catalogFilter, catalogReply, readThroughCache, serviceQuery, withFailedMeta } from './read.ts';
@@ -17,45 +17,24 @@ export const healthRoutes = [
   { method: 'GET', path: '/v1/health/node/', acl: acl.server('node', 'read'), ...pureRead(nodeChecks) },
   { method: 'GET', path: '/v1/health/checks/', acl: acl.server('service', 'read'), ...pureRead(serviceChecks) },
   { method: 'GET', path: '/v1/health/state/', acl: acl.server('node', 'read'), ...pureRead(checksInState) },
-  {
-    method: 'GET',
-    path: '/v1/health/service/',
-    acl: acl.server('service', 'read'),
-    ...pureRead((request, deps) => instances(request, deps, {})),
-  },
-  {
-    method: 'GET',
-    path: '/v1/health/connect/',
-    acl: acl.server('service', 'read'),
-    ...pureRead((request, deps) => instances(request, deps, { connect: true })),
-  },
-  {
-    method: 'GET',
-    path: '/v1/health/ingress/',
-    acl: acl.server('service', 'read'),
-    ...pureRead((request, deps) => instances(request, deps, { ingress: true })),
-  },
+  { method: 'GET', path: '/v1/health/service/', acl: acl.server('service', 'read'), ...pureRead(instances({})) },
+  { method: 'GET', path: '/v1/health/connect/', acl: acl.server('service', 'read'), ...pureRead(instances({ connect: true })) },
+  { method: 'GET', path: '/v1/health/ingress/', acl: acl.server('service', 'read'), ...pureRead(instances({ ingress: true })) },
 ] as const satisfies readonly Route[];
 
 async function nodeChecks(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
-  if (request.pathSuffix === '') throw badRequest('Missing node name');
-  const { value, meta } = await withFailedMeta(
-    deps.server.call('Health.NodeChecks', { ...catalogFilter(request), node: request.pathSuffix }, options),
-  );
+  const query = { ...catalogFilter(request), node: requireSuffix(request, 'node name') };
+  const { value, meta } = await withFailedMeta(deps.server.call('Health.NodeChecks', query, options));
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
 async function serviceChecks(request: ApiRequest, deps: ReadSources): Promise<Reply> {
   refuseNamespace(request);
   const options = readOptions(request);
-  if (request.pathSuffix === '') throw badRequest('Missing service name');
-  const { value, meta } = await deps.server.call(
-    'Health.ServiceChecks',
-    { ...catalogFilter(request), service: request.pathSuffix },
-    options,
-  );
+  const query = { ...catalogFilter(request), service: requireSuffix(request, 'service name') };
+  const { value, meta } = await deps.server.call('Health.ServiceChecks', query, options);
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
@@ -69,14 +48,15 @@ async function checksInState(request: ApiRequest, deps: ReadSources): Promise<Re
   return jsonReply(await serializeChecks(value, request.indent), catalogMetaHeaders(meta));
 }
 
-async function instances(request: ApiRequest, deps: ReadSources, kind: Pick<ServiceQuery, 'connect' | 'ingress'>): Promise<Reply> {
-  refuseNamespace(request);
-  const parameters = parseReadParameters(request);
-  if (request.pathSuffix === '') throw badRequest('Missing service name');
-  const query = { ...serviceQuery(request, request.pathSuffix), ...kind, ...(parsePassing(request) ? { passingOnly: true } : {}) };
-  const result = await readThroughCache('Health.ServiceNodes', query, request, deps, parameters);
-  const shown = translateCheckedInstances(request.config, request.datacenter, result.value);
-  return catalogReply(result, await serializeHealthService(shown, request.indent));
+function instances(kind: Pick<ServiceQuery, 'connect' | 'ingress'>): PureRead {
+  return async (request, deps) => {
+    refuseNamespace(request);
+    const parameters = parseReadParameters(request);
+    const query = { ...serviceQuery(request), ...kind, ...(parsePassing(request) ? { passingOnly: true } : {}) };
+    const result = await readThroughCache('Health.ServiceNodes', query, request, deps, parameters);
+    const shown = translateCheckedInstances(request.config, request.datacenter, result.value);
+    return catalogReply(result, await serializeHealthService(shown, request.indent));
+  };
 }
 
 /** `?passing` without a value means true; `?passing=false` is accepted too. */

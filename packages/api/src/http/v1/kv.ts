@@ -1,5 +1,5 @@
 import type { CallOptions, KvEntry, KvOperation } from '@lictor/protocol/internal';
-import type { ReadSources } from '../../kept/recorded-reads.ts';
+import type { ReadSources } from '../../cache/recorded-reads.ts';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
 import { absentReply, booleanReply, jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../reply/reply.ts';

@@ -1,8 +1,7 @@
 import { type CallOptions, type KeyringOperation, type KeyringReport, keyringRequest, LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { EMPTY_REPLY, jsonReply, type Reply } from '../reply/reply.ts';
+import { EMPTY_REPLY, type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readJsonBody } from '../request/json-body.ts';
 import { parseGoBoolean } from '../request/strconv.ts';
@@ -32,7 +31,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     ? await inDatacenter('', order, false, request, deps)
     : await inAllDatacenters(order, request, deps);
   throwErrors(reports);
-  return jsonReply(encodeJson(reports.map(reportJson), request.indent));
+  return valueReply(request, reports.map(reportJson));
 }
 
 function changeHandler(operation: Exclude<KeyringOperation, 'list'>): Route['handle'] {

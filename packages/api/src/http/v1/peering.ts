@@ -1,12 +1,11 @@
 import { LictorError, type Peering, peeringEstablishRequest, peeringTokenRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { EMPTY_REPLY, jsonReply, metaHeaders, type Reply } from '../reply/reply.ts';
+import { EMPTY_REPLY, metaHeaders, type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
-import { parseReadParameters, toCallOptions } from '../request/read-options.ts';
+import { readOptions } from '../request/read-options.ts';
 import { write, writeOptions } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 import { readThroughCache } from './read.ts';
@@ -27,7 +26,7 @@ async function generateToken(request: ApiRequest, deps: ApiDeps): Promise<Reply>
   refuseNamespace(request);
   const body = await readJsonBody(request, peeringTokenRequest, { fail });
   if (body.PeerName === '') throw badRequest('PeerName is required in the payload when generating a new peering token.');
-  return jsonReply(encodeJson({ PeeringToken: await write('Peering.GenerateToken', body, request, deps) }, request.indent));
+  return valueReply(request, { PeeringToken: await write('Peering.GenerateToken', body, request, deps) });
 }
 
 async function establish(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -37,15 +36,15 @@ async function establish(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     if (body[field] === '') throw badRequest(`${field} is required in the payload when establishing a peering.`);
   }
   await write('Peering.Establish', body, request, deps);
-  return jsonReply(encodeJson({}, request.indent));
+  return valueReply(request, {});
 }
 
 async function read(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const name = nameOf(request);
-  const { value, meta } = await deps.server.call('Peering.Read', { name }, toCallOptions(request, parseReadParameters(request)));
+  const { value, meta } = await deps.server.call('Peering.Read', { name }, readOptions(request));
   if (value === null) throw new LictorError('not-found', `Peering not found for ${JSON.stringify(name)}`);
   const [peering] = await withActivity([value], request, deps);
-  return jsonReply(encodeJson(peering, request.indent), metaHeaders(meta));
+  return valueReply(request, peering, metaHeaders(meta));
 }
 
 async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -56,13 +55,13 @@ async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const { value, meta, cacheHeaders } = await readThroughCache('Peering.List', {}, request, deps);
-  return jsonReply(encodeJson(await withActivity(value, request, deps), request.indent), [...metaHeaders(meta), ...cacheHeaders]);
+  return valueReply(request, await withActivity(value, request, deps), [...metaHeaders(meta), ...cacheHeaders]);
 }
 
 async function listExports(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const { value, meta } = await deps.server.call('Peering.ExportedServices', {}, toCallOptions(request, parseReadParameters(request)));
-  return jsonReply(encodeJson(value, request.indent), metaHeaders(meta));
+  const { value, meta } = await deps.server.call('Peering.ExportedServices', {}, readOptions(request));
+  return valueReply(request, value, metaHeaders(meta));
 }
 
 function nameOf(request: ApiRequest): string {

@@ -9,12 +9,11 @@ import {
 } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { ReplyHeadersError } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { catalogMetaHeaders, EMPTY_REPLY, jsonReply, type Reply } from '../reply/reply.ts';
+import { catalogMetaHeaders, EMPTY_REPLY, jsonReply, type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { ENTERPRISE_KEYS } from '../request/enterprise.ts';
 import { decodeFailed, decodeJson, parseJson, readJsonBody, readJsonBytes } from '../request/json-body.ts';
-import { parseReadParameters, readOptions, toCallOptions } from '../request/read-options.ts';
+import { parseReadParameters, readOptions } from '../request/read-options.ts';
 import { parseGoBoolean } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type HttpMethod, type Route } from '../routing/route.ts';
@@ -40,7 +39,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 
 async function create(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const id = await write('PreparedQuery.Create', await readJsonBody(request, preparedQueryDefinition, BODY), request, deps);
-  return jsonReply(encodeJson({ ID: id }, request.indent));
+  return valueReply(request, { ID: id });
 }
 
 interface QueryPath {
@@ -72,7 +71,7 @@ async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   const read = async (asked: CallOptions): Promise<Reply> => {
     const { value, meta } = await deps.server.call('PreparedQuery.Get', { id: request.pathSuffix }, asked);
-    return jsonReply(encodeJson([preparedQueryJson(value)], request.indent), catalogMetaHeaders(meta));
+    return valueReply(request, [preparedQueryJson(value)], catalogMetaHeaders(meta));
   };
   const isBlocking = (options.query?.minIndex ?? 0) > 0;
   return withFailedMeta(
@@ -106,10 +105,10 @@ async function execute(idOrName: string, request: ApiRequest, deps: ApiDeps): Pr
 }
 
 async function explain(idOrName: string, request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const options = toCallOptions(request, parseReadParameters(request));
+  const options = readOptions(request);
   const asked = executeRequest(idOrName, request);
   const { value, meta } = await withFailedMeta(deps.server.call('PreparedQuery.Explain', asked, options));
-  return jsonReply(encodeJson(explanationJson(value, meta), request.indent), catalogMetaHeaders(meta));
+  return valueReply(request, explanationJson(value, meta), catalogMetaHeaders(meta));
 }
 
 /** An empty body is a query without fields, which is refused for its missing name. */

@@ -3,17 +3,19 @@ import {
   LictorError,
   type QueryMeta,
   type ReadMethod,
+  type RpcMethod,
   type RpcRequest,
   type RpcValue,
   type ServiceQuery,
 } from '@lictor/protocol/internal';
+import type { ReadSources } from '../../cache/recorded-reads.ts';
 import type { CacheRequest, CacheResult, CacheType } from '../../contracts/index.ts';
-import type { ReadSources } from '../../kept/recorded-reads.ts';
 import { ReplyHeadersError } from '../errors.ts';
-import { catalogMetaHeaders, jsonReply, type Reply } from '../reply/reply.ts';
+import { catalogMetaHeaders, jsonReply, metaHeaders, type Reply, valueReply } from '../reply/reply.ts';
 import type { Body, LongBody } from '../reply/sliced-json.ts';
-import type { ApiRequest } from '../request/api-request.ts';
-import { cacheOptions, parseReadParameters, type ReadParameters, toCallOptions } from '../request/read-options.ts';
+import { type ApiRequest, requireSuffix } from '../request/api-request.ts';
+import { cacheOptions, parseReadParameters, readOptions, type ReadParameters, toCallOptions } from '../request/read-options.ts';
+import type { Handler } from '../routing/route.ts';
 
 export interface ReadResult<Value> {
   readonly value: Value;
@@ -46,16 +48,7 @@ export function catalogReply<Value>(result: ReadResult<Value>, body: Body | Long
   return jsonReply(body, [...catalogMetaHeaders(result.meta), ...result.cacheHeaders]);
 }
 
-const FAILED_META = [
-  'X-Consul-Index',
-  '1',
-  'X-Consul-Knownleader',
-  'false',
-  'X-Consul-Lastcontact',
-  '0',
-  'X-Consul-Query-Backend',
-  'blocking-query',
-];
+const FAILED_META = metaHeaders({ index: 1, knownLeader: false, lastContactMs: 0, consistency: 'default', resultsFilteredByAcls: false });
 
 /** Adds the headers of an empty read to errors: catalog lists have them even when the servers refuse. */
 export async function withFailedMeta<T>(read: Promise<T>): Promise<T> {
@@ -82,12 +75,12 @@ export function catalogFilter(request: ApiRequest): CatalogFilter {
   };
 }
 
-export function serviceQuery(request: ApiRequest, service: string): ServiceQuery {
+export function serviceQuery(request: ApiRequest): ServiceQuery {
   const { query } = request;
   const tags = query.all('tag');
   return {
     ...catalogFilter(request),
-    service,
+    service: requireSuffix(request, 'service name'),
     ...(tags.length === 0 ? {} : { tags }),
     ...(query.has('merge-central-config') ? { mergeCentralConfig: true } : {}),
   };
@@ -101,4 +94,12 @@ function parseNodeMeta(pairs: readonly string[]): Record<string, string> {
     else meta[pair.slice(0, colon)] = pair.slice(colon + 1);
   }
   return meta;
+}
+
+/** The handler of a read with fixed arguments, whose answer has no headers of a blocking query. */
+export function plainRead<M extends RpcMethod>(method: M, rpcRequest: RpcRequest<M>, toJson?: (value: RpcValue<M>) => unknown): Handler {
+  return async (request, { server }) => {
+    const { value } = await server.call(method, rpcRequest, readOptions(request));
+    return valueReply(request, toJson === undefined ? value : toJson(value));
+  };
 }

@@ -1,7 +1,6 @@
 import { schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../reply/reply.ts';
+import { type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { ENTERPRISE_KEYS, refuseNamespace } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
@@ -44,5 +43,5 @@ async function assign(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   });
   const unassigned = value.unassignedFrom.map((name) => ({ ServiceName: { Name: name }, Peer: '' }));
   const reply = { Found: value.found, UnassignedFrom: unassigned.length === 0 ? null : unassigned };
-  return jsonReply(encodeJson(reply, request.indent));
+  return valueReply(request, reply);
 }

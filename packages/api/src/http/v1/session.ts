@@ -2,10 +2,9 @@ import { isObject } from '@lictor/base';
 import { LictorError, schema, type Session, session, sessionCreateRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
 import { badRequest } from '../errors.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../reply/reply.ts';
+import { jsonReply, metaHeaders, type Reply, TRUE_REPLY, valueReply } from '../reply/reply.ts';
 import { sharedListSerializer, type SlicedSerializer } from '../reply/serializer.ts';
-import type { ApiRequest } from '../request/api-request.ts';
+import { type ApiRequest, requireSuffix } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { decodeFailed, decodeJson, JSON_BODY_MAX_BYTES, parseJson } from '../request/json-body.ts';
@@ -38,19 +37,14 @@ async function create(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const body = await readBody(request.message, JSON_BODY_MAX_BYTES, () => 'Request body too large');
   const raw = body.length === 0 ? {} : parseJson(body, decodeFailed);
   const sent = decodeJson(secondsToDuration(raw), sessionCreateRequest, { goStruct: 'Alias' }, decodeFailed);
-  const value = await write(
-    'Session.Create',
-    {
-      ...sent,
-      Node: sent.Node || request.config.nodeName,
-      Behavior: sent.Behavior || 'release',
-      LockDelay: sent.LockDelay ?? DEFAULT_LOCK_DELAY_MS,
-      ...sessionChecks(sent.Checks ?? SERF_HEALTH, sent.NodeChecks ?? SERF_HEALTH),
-    },
-    request,
-    deps,
-  );
-  return jsonReply(encodeJson({ ID: value }, request.indent));
+  const wanted = {
+    ...sent,
+    Node: sent.Node || request.config.nodeName,
+    Behavior: sent.Behavior || 'release',
+    LockDelay: sent.LockDelay ?? DEFAULT_LOCK_DELAY_MS,
+    ...sessionChecks(sent.Checks ?? SERF_HEALTH, sent.NodeChecks ?? SERF_HEALTH),
+  };
+  return valueReply(request, { ID: await write('Session.Create', wanted, request, deps) });
 }
 
 /**
@@ -74,24 +68,24 @@ function secondsToDuration(raw: unknown): unknown {
 
 async function destroy(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  await write('Session.Destroy', { id: sessionId(request) }, request, deps);
+  await write('Session.Destroy', { id: requireSuffix(request, 'session') }, request, deps);
   return TRUE_REPLY;
 }
 
 async function renew(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
-  const id = sessionId(request);
+  const id = requireSuffix(request, 'session');
   const value = await write('Session.Renew', { id }, request, deps);
   if (value === null) throw new LictorError('not-found', `Session id '${id}' not found`);
-  return jsonReply(encodeJson([sessionJson(value)], request.indent));
+  return valueReply(request, [sessionJson(value)]);
 }
 
 async function info(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   refuseNamespace(request);
-  const { value, meta } = await deps.server.call('Session.Get', { id: sessionId(request) }, options);
+  const { value, meta } = await deps.server.call('Session.Get', { id: requireSuffix(request, 'session') }, options);
   const found: readonly Session[] = value === null ? [] : [value];
-  return jsonReply(encodeJson(found.map(sessionJson), request.indent), metaHeaders(meta));
+  return valueReply(request, found.map(sessionJson), metaHeaders(meta));
 }
 
 async function nodeSessions(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -107,9 +101,4 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const { value, meta } = await withFailedMeta(deps.server.call('Session.List', {}, options));
   return jsonReply(await serializeSessions(value, request.indent), metaHeaders(meta));
-}
-
-function sessionId(request: ApiRequest): string {
-  if (request.pathSuffix === '') throw badRequest('Missing session');
-  return request.pathSuffix;
 }

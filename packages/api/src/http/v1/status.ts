@@ -1,27 +1,26 @@
 import { describeDiskFault } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../reply/reply.ts';
+import * as openApi from '../openapi/operation.ts';
+import { type Reply, textReply, TRUE_REPLY } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
-import { readOptions } from '../request/read-options.ts';
 import { acl, type Route } from '../routing/route.ts';
+import { plainRead } from './read.ts';
+
+const leader = plainRead('Status.Leader', {});
+const peers = plainRead('Status.Peers', {});
+
+const GET_READINESS: openApi.Operation = {
+  id: 'getReadiness',
+  summary: 'Succeed when this server knows a leader, has a vote and is current',
+  answer: openApi.TRUE,
+};
 
 /** /v1/status. */
 export const statusRoutes = [
   { method: 'GET', path: '/v1/status/leader', acl: acl.none, handle: leader },
   { method: 'GET', path: '/v1/status/peers', acl: acl.none, handle: peers },
-  { method: 'GET', path: '/v1/status/lictor/ready', acl: acl.none, handle: ready },
+  { method: 'GET', path: '/v1/status/lictor/ready', acl: acl.none, handle: ready, openApi: GET_READINESS },
 ] as const satisfies readonly Route[];
-
-async function leader(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value } = await deps.server.call('Status.Leader', {}, readOptions(request));
-  return jsonReply(encodeJson(value, request.indent));
-}
-
-async function peers(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value } = await deps.server.call('Status.Peers', {}, readOptions(request));
-  return jsonReply(encodeJson(value, request.indent));
-}
 
 /** Answers a readiness probe. While every server is ready, any one of them can stop without ending the quorum. */
 async function ready(_request: ApiRequest, deps: ApiDeps): Promise<Reply> {

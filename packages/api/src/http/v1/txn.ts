@@ -5,17 +5,20 @@ import {
   type HealthCheckDefinition,
   type KvEntry,
   LictorError,
+  node,
   type NodeService,
   nodeService,
   optionalFields,
   type QueryMeta,
+  registerCheck,
+  registerService,
+  schema,
   type TxnOperation,
   type TxnReply,
   type TxnResult,
 } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../deps.ts';
-import { encodeJson } from '../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../reply/reply.ts';
+import { type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { decodeJson, parseJson } from '../request/json-body.ts';
@@ -25,8 +28,37 @@ import { acl, type Route } from '../routing/route.ts';
 import { txnServiceJson } from '../serializers/catalog.ts';
 import { checkJson } from '../serializers/check.ts';
 import { kvEntryJson } from '../serializers/kv.ts';
+import { queryMetaJson } from '../serializers/query-meta.ts';
 import { nodeJson } from '../serializers/rows.ts';
-import { parseTxnJson, txnBody, type TxnBodyOperation, txnFailed } from './txn-schema.ts';
+
+const { bytes, object, string, integer, list, optional, uint64, unknown } = schema;
+
+const kvOperation = object({
+  Verb: string(),
+  Key: string(),
+  Value: bytes(),
+  /** JSON digits beyond 2^53 arrive as bigints (`parseTxnJson`). */
+  Flags: uint64(),
+  Index: integer(0),
+  Session: string(),
+  Namespace: string(),
+  Partition: string(),
+});
+
+const sentNode = object({ ...node.fields, PeerName: string(), Partition: string() });
+const sentService = object({ ...registerService.fields, ContentHash: string(), Datacenter: string() });
+
+/** The body of PUT /v1/txn. Each operation has exactly one member. */
+const txnBody = list(
+  object({
+    KV: optional(kvOperation),
+    Node: optional(object({ Verb: string(), Node: sentNode })),
+    Service: optional(object({ Verb: string(), Node: string(), Service: sentService })),
+    Check: optional(object({ Verb: string(), Check: registerCheck })),
+    Session: optional(unknown()),
+  }),
+);
+type TxnBodyOperation = schema.Infer<typeof txnBody>[number];
 
 /** PUT /v1/txn. The servers authorise each operation as its own endpoint would (CVE-2021-38698). */
 export const txnRoutes = [
@@ -43,7 +75,7 @@ async function txn(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const writes = sent.some(isWrite);
   if (writes) {
     const value = await write('Txn.Apply', { operations }, request, deps);
-    return jsonReply(encodeJson(replyJson(value), request.indent), [], statusOf(value));
+    return valueReply(request, replyJson(value), [], statusOf(value));
   }
   const parameters = parseReadParameters(request);
   const { value, meta } = await deps.server.call('Txn.Read', { operations }, toCallOptions(request, { ...parameters, minIndex: 0 }));
@@ -154,18 +186,9 @@ function statusOf(reply: TxnReply): number {
 }
 
 function readReply(request: ApiRequest, value: TxnReply, meta: QueryMeta): Reply {
-  const body = {
-    ...replyJson(value),
-    Index: meta.index,
-    LastContact: Math.trunc(meta.lastContactMs),
-    KnownLeader: meta.knownLeader,
-    ConsistencyLevel: '',
-    NotModified: false,
-    Backend: 0,
-    ResultsFilteredByACLs: meta.resultsFilteredByAcls,
-  };
+  const body = { ...replyJson(value), ...queryMetaJson(meta), ConsistencyLevel: '' };
   const headers = ['X-Consul-Lastcontact', String(Math.trunc(meta.lastContactMs)), 'X-Consul-Knownleader', String(meta.knownLeader)];
-  return jsonReply(encodeJson(body, request.indent), headers, statusOf(value));
+  return valueReply(request, body, headers, statusOf(value));
 }
 
 function replyJson(reply: TxnReply): { readonly Results: object[] | null; readonly Errors: object[] | null } {
@@ -184,4 +207,18 @@ const NO_BYTES = new Uint8Array(0);
 
 function kvResultJson(entry: Omit<KvEntry, 'Value'> & { readonly Value: Uint8Array | null }): unknown {
   return kvEntryJson({ ...entry, Value: entry.Value ?? NO_BYTES });
+}
+
+/** Parses JSON and keeps integers beyond 2^53 as bigints. Only texts with such digits take the slower path. */
+function parseTxnJson(text: string): unknown {
+  if (!/\d{16}/.test(text)) return JSON.parse(text) as unknown;
+  const revive = (_key: string, value: unknown, context?: { readonly source?: string }): unknown => {
+    if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;
+    return context?.source !== undefined && /^\d{1,20}$/.test(context.source) ? BigInt(context.source) : value;
+  };
+  return JSON.parse(text, revive) as unknown;
+}
+
+function txnFailed(reason: string): LictorError {
+  return new LictorError('invalid-argument', `Failed to parse body: ${reason}`);
 }

@@ -2,18 +2,30 @@ import { type Authorizer, hasNames, unobserved } from '@lictor/mesh/internal';
 import { ACL_RESOURCES, type AclResource, type RequiredAccess, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
+import * as openApi from '../../openapi/operation.ts';
+import { metaHeaders, type Reply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { readAclBody } from './common.ts';
 
+const EXPLAIN_ACCESS: openApi.Operation = {
+  id: 'explainAccess',
+  summary: 'Explain what a token may do with an object',
+  parameters: [
+    openApi.required('resource', 'The kind of the object.', openApi.enumOf(...ACL_RESOURCES)),
+    openApi.query('name', 'The name of the object.'),
+    openApi.query('accessor', "The token to explain; by default the request's own."),
+    openApi.dc,
+  ],
+  answer: openApi.named('AclExplanation'),
+};
+
 /** Endpoints that say what a token may do. Asking does not use a permission, so learning mode does not record these requests. */
 export const aclAuthorizeRoutes = [
   { method: 'POST', path: '/v1/internal/acl/authorize', acl: acl.none, handle: authorize, isRead: true },
-  { method: 'GET', path: '/v1/acl/explain', acl: acl.server('acl', 'read'), handle: explain },
+  { method: 'GET', path: '/v1/acl/explain', acl: acl.server('acl', 'read'), handle: explain, openApi: EXPLAIN_ACCESS },
 ] as const satisfies readonly Route[];
 
 const MAX_QUESTIONS = 64;
@@ -31,7 +43,7 @@ async function authorize(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     Access,
     Allow: allowed[position],
   }));
-  return jsonReply(encodeJson(answers, request.indent));
+  return valueReply(request, answers);
 }
 
 function parseQuestion({ Resource, Segment, Access }: schema.Infer<typeof question>): RequiredAccess {
@@ -70,7 +82,7 @@ async function explain(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   const asked = { id: query.get('accessor'), segment: query.get('name'), resource: parseResource(query.get('resource')) };
   const { value, meta } = await deps.server.call('ACL.Explain', asked, options);
-  return jsonReply(encodeJson(value, request.indent), metaHeaders(meta));
+  return valueReply(request, value, metaHeaders(meta));
 }
 
 function parseResource(text: string): AclResource {

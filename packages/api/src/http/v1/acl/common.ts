@@ -27,12 +27,6 @@ export function readAclBody<T>(
   return readJsonBody(request, as, { ignoredKeys, emptyKeys: ENTERPRISE_KEYS, fail: (reason) => badRequest(`${failure}: ${reason}`) });
 }
 
-/** The id or name at the end of the path. */
-export function requireSuffix({ pathSuffix }: ApiRequest, what: string): string {
-  if (pathSuffix === '') throw badRequest(`Missing ${what}`);
-  return pathSuffix;
-}
-
 /** The id or name of the object to write. The path has it, and the body may repeat it. */
 export function matchingSuffix({ pathSuffix }: ApiRequest, inBody: string, what: string): string {
   if (inBody !== '' && inBody !== pathSuffix) throw badRequest(`${what} in URL and payload do not match`);

@@ -5,14 +5,10 @@ import { refuseNamespace } from '../../request/enterprise.ts';
 import type { Route } from '../../routing/route.ts';
 import { aclAuthMethodRoutes } from './auth-method.ts';
 import { aclAuthorizeRoutes } from './authorize.ts';
-import { aclBindingRuleRoutes } from './binding-rule.ts';
-import { aclImportRoutes } from './import.ts';
 import { aclLearnRoutes } from './learn.ts';
 import { aclLoginRoutes } from './login.ts';
 import { aclPolicyRoutes } from './policy.ts';
 import { aclReplicationRoutes } from './replication.ts';
-import { aclRoleRoutes } from './role.ts';
-import { aclRulesRoutes } from './rules.ts';
 import { aclTemplatedPolicyRoutes } from './templated-policy.ts';
 import { aclTokenRoutes } from './token.ts';
 
@@ -20,14 +16,10 @@ import { aclTokenRoutes } from './token.ts';
 export const aclRoutes = requiringAcls([
   ...aclTokenRoutes,
   ...aclPolicyRoutes,
-  ...aclRoleRoutes,
   ...aclTemplatedPolicyRoutes,
   ...aclAuthMethodRoutes,
-  ...aclBindingRuleRoutes,
   ...aclLoginRoutes,
-  ...aclImportRoutes,
   ...aclReplicationRoutes,
-  ...aclRulesRoutes,
   ...aclAuthorizeRoutes,
   ...aclLearnRoutes,
 ]);

@@ -7,8 +7,7 @@ import {
   UnknownMethodError,
 } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { jsonReply, type Reply, textReply, TRUE_REPLY } from '../../reply/reply.ts';
+import { type Reply, textReply, TRUE_REPLY, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
@@ -26,7 +25,7 @@ export const aclLoginRoutes = [
 
 async function login(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const token = await write('ACL.Login', await readAclBody(request, aclLoginRequest), request, deps, withoutToken(request));
-  return jsonReply(encodeJson(tokenJson(token), request.indent));
+  return valueReply(request, tokenJson(token));
 }
 
 async function logout(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -42,17 +41,17 @@ async function oidcMethods(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     if (thrown instanceof UnknownMethodError) return { value: [] };
     throw thrown;
   });
-  return jsonReply(encodeJson(value, request.indent));
+  return valueReply(request, value);
 }
 
 async function oidcAuthUrl(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const url = await write('ACL.OidcAuthUrl', await readAclBody(request, oidcAuthUrlRequest), request, deps, withoutToken(request));
-  return jsonReply(encodeJson({ AuthURL: url }, request.indent));
+  return valueReply(request, { AuthURL: url });
 }
 
 async function oidcCallback(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const token = await write('ACL.OidcCallback', await readAclBody(request, oidcCallbackRequest), request, deps, withoutToken(request));
-  return jsonReply(encodeJson(tokenJson(token), request.indent));
+  return valueReply(request, tokenJson(token));
 }
 
 /** A client that still sends its expired token must be able to log in again. */

@@ -1,16 +1,22 @@
+import { aclImportRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../../reply/reply.ts';
+import { type Reply, TRUE_REPLY } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
-import { readOptions } from '../../request/read-options.ts';
+import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
+import { plainRead } from '../read.ts';
+import { readAclBody } from './common.ts';
 
-/** /v1/acl/replication. */
+const status = plainRead('ACL.ReplicationStatus', {});
+
+/** The endpoints for rows that come from another cluster. */
 export const aclReplicationRoutes = [
   { method: 'GET', path: '/v1/acl/replication', acl: acl.none, handle: status },
+  { method: 'PUT', path: '/v1/internal/acl/import', acl: acl.server('acl', 'write'), handle: importRow },
 ] as const satisfies readonly Route[];
 
-async function status(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value } = await deps.server.call('ACL.ReplicationStatus', {}, readOptions(request));
-  return jsonReply(encodeJson(value, request.indent));
+/** /v1/internal/acl/import, by which `migrate sync` writes the rows of Consul. */
+async function importRow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  await write('ACL.Import', await readAclBody(request, aclImportRequest), request, deps);
+  return TRUE_REPLY;
 }

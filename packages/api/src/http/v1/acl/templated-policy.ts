@@ -2,12 +2,11 @@ import { hash } from 'node:crypto';
 import { POLICY_TEMPLATES, type PolicyTemplate, renderTemplate } from '@lictor/mesh/internal';
 import { type AclPolicy, aclTemplateVariables } from '@lictor/protocol/internal';
 import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { jsonReply, type Reply } from '../../reply/reply.ts';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { type Reply, valueReply } from '../../reply/reply.ts';
+import { type ApiRequest, requireSuffix } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { policyJson } from '../../serializers/acl.ts';
-import { readAclBody, requireSuffix } from './common.ts';
+import { readAclBody } from './common.ts';
 
 const ACL_READ = acl.local('acl', 'read', () => '');
 
@@ -20,13 +19,13 @@ export const aclTemplatedPolicyRoutes = [
 
 function list(request: ApiRequest): Reply {
   const templates = [...POLICY_TEMPLATES].map(([name, template]) => [name, templateJson(template)]);
-  return jsonReply(encodeJson(Object.fromEntries(templates), request.indent));
+  return valueReply(request, Object.fromEntries(templates));
 }
 
 function read(request: ApiRequest): Reply {
   const template = POLICY_TEMPLATES.get(requireSuffix(request, 'templated policy Name'));
   if (template === undefined) throw badRequest(`Invalid templated policy Name: ${request.pathSuffix}`);
-  return jsonReply(encodeJson(templateJson(template), request.indent));
+  return valueReply(request, templateJson(template));
 }
 
 async function preview(request: ApiRequest): Promise<Reply> {
@@ -35,7 +34,7 @@ async function preview(request: ApiRequest): Promise<Reply> {
   const { name } = await readAclBody(request, aclTemplateVariables);
   const rules = renderTemplate(template, name);
   if (rules === '') throw badRequest(`validation error for templated policy: "${template.TemplateName}": ${nameFault(name)}`);
-  return jsonReply(encodeJson(policyJson(previewPolicy(template, rules)), request.indent));
+  return valueReply(request, policyJson(previewPolicy(template, rules)));
 }
 
 function nameFault(name: string): string {

@@ -2,16 +2,15 @@ import { isTokenNotFound } from '@lictor/mesh/internal';
 import { type AclToken, type AclTokenRequest, aclTokenRequest, LictorError, schema } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { jsonReply, metaHeaders, type Reply, TRUE_REPLY, valueReply } from '../../reply/reply.ts';
+import { type ApiRequest, requireSuffix } from '../../request/api-request.ts';
 import { decodeJson, parseJson, readJsonBytes } from '../../request/json-body.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { expandedTokenJson, serializeTokens, tokenJson } from '../../serializers/acl.ts';
 import { withFailedMeta } from '../read.ts';
-import { matchingSuffix, readAcl, readAclBody, requireSuffix } from './common.ts';
+import { matchingSuffix, readAcl, readAclBody } from './common.ts';
 
 /** /v1/acl/token, and the creation of the first token. */
 export const aclTokenRoutes = [
@@ -33,17 +32,17 @@ async function bootstrap(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const secret = body.length === 0 ? '' : decodeJson(parseJson(body, fail), bootstrapRequest, {}, fail).BootstrapSecret;
   const token = await write('ACL.Bootstrap', { secret }, request, deps);
   // Clients from before Consul 1.4 read the secret from `ID`.
-  return jsonReply(encodeJson({ ID: token.SecretID, ...tokenJson(token) }, request.indent));
+  return valueReply(request, { ID: token.SecretID, ...tokenJson(token) });
 }
 
 async function create(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const token = await write('ACL.TokenSet', { token: await readToken(request), isCreate: true }, request, deps);
-  return jsonReply(encodeJson(tokenJson(token), request.indent));
+  return valueReply(request, tokenJson(token));
 }
 
 async function updateOrClone(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const token = await (request.pathSuffix.endsWith(CLONE) ? clone : update)(await readToken(request), request, deps);
-  return jsonReply(encodeJson(tokenJson(token), request.indent));
+  return valueReply(request, tokenJson(token));
 }
 
 function update(sent: AclTokenRequest, request: ApiRequest, deps: ApiDeps): Promise<AclToken> {
@@ -63,7 +62,7 @@ async function readSelf(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     throw isTokenNotFound(error) ? noSuchToken() : error;
   });
   const { value, meta } = await withFailedMeta(answer);
-  return jsonReply(encodeJson(tokenJson(value), request.indent), metaHeaders(meta));
+  return valueReply(request, tokenJson(value), metaHeaders(meta));
 }
 
 async function read(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -71,7 +70,7 @@ async function read(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value, meta } = await readAcl('ACL.TokenRead', { id, isExpanded: request.query.has('expanded') }, request, deps);
   if (value === null) return withFailedMeta(Promise.reject(noSuchToken()));
   const json = value.expansion === undefined ? tokenJson(value.token) : expandedTokenJson(value.token, value.expansion);
-  return jsonReply(encodeJson(json, request.indent), metaHeaders(meta));
+  return valueReply(request, json, metaHeaders(meta));
 }
 
 async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {

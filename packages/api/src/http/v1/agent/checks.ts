@@ -3,13 +3,12 @@ import { checkDefinition, LictorError, schema } from '@lictor/protocol/internal'
 import type { CheckUpdateStatus } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { EMPTY_REPLY, jsonReply, type Reply } from '../../reply/reply.ts';
+import { EMPTY_REPLY, type Reply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
 import { withPermissions } from '../../routing/authorize.ts';
-import { acl, type Route } from '../../routing/route.ts';
+import { acl, type Handler, type Route } from '../../routing/route.ts';
 import { agentCheckJson } from '../../serializers/check.ts';
 import { filterItems } from './filtered.ts';
 import { requireCheckIds, requireCheckWrite } from './registration-access.ts';
@@ -20,24 +19,9 @@ export const agentChecksRoutes = [
   { method: 'GET', path: '/v1/agent/checks', acl: acl.items('node', 'read'), handle: list },
   { method: 'PUT', path: '/v1/agent/check/register', acl: acl.items('node', 'write'), handle: register },
   { method: 'PUT', path: '/v1/agent/check/deregister/', acl: acl.items('node', 'write'), handle: deregister },
-  {
-    method: 'PUT',
-    path: '/v1/agent/check/pass/',
-    acl: acl.items('node', 'write'),
-    handle: (request, deps) => update(request, deps, 'passing'),
-  },
-  {
-    method: 'PUT',
-    path: '/v1/agent/check/warn/',
-    acl: acl.items('node', 'write'),
-    handle: (request, deps) => update(request, deps, 'warning'),
-  },
-  {
-    method: 'PUT',
-    path: '/v1/agent/check/fail/',
-    acl: acl.items('node', 'write'),
-    handle: (request, deps) => update(request, deps, 'critical'),
-  },
+  { method: 'PUT', path: '/v1/agent/check/pass/', acl: acl.items('node', 'write'), handle: updateTo('passing') },
+  { method: 'PUT', path: '/v1/agent/check/warn/', acl: acl.items('node', 'write'), handle: updateTo('warning') },
+  { method: 'PUT', path: '/v1/agent/check/fail/', acl: acl.items('node', 'write'), handle: updateTo('critical') },
   { method: 'PUT', path: '/v1/agent/check/update/', acl: acl.items('node', 'write'), handle: updateFromBody },
 ] as const satisfies readonly Route[];
 
@@ -54,7 +38,7 @@ async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
     deps,
   );
   const body = Object.fromEntries(items.map((check) => [check.CheckID, agentCheckJson(check)]));
-  return jsonReply(encodeJson(body, request.indent), headers);
+  return valueReply(request, body, headers);
 }
 
 async function register(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -78,6 +62,10 @@ async function deregister(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   await changeKnown(request, deps, () => deps.checks.deregister(request.pathSuffix));
   await deps.synced();
   return EMPTY_REPLY;
+}
+
+function updateTo(status: CheckUpdateStatus): Handler {
+  return (request, deps) => update(request, deps, status);
 }
 
 async function update(request: ApiRequest, deps: ApiDeps, status: CheckUpdateStatus, output?: string): Promise<Reply> {

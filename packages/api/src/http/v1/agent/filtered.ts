@@ -1,4 +1,12 @@
-import { type Authorizer, compileFilter, FilterError, type FilterType } from '@lictor/mesh/internal';
+import {
+  type AclAccess,
+  type AclResource,
+  type Authorizer,
+  compileFilter,
+  FilterError,
+  type FilterType,
+  hiddenShare,
+} from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
@@ -45,4 +53,18 @@ function compile(expression: string, type: FilterType): (value: unknown) => bool
     if (!(error instanceof FilterError)) throw error;
     throw new LictorError('rejected', `Failed to create boolean expression evaluator: ${error.message}`);
   }
+}
+
+/**
+ * The header X-Lictor-Hidden-By-Acls of a list whose items need this permission. Unlike Consul's header for filtered results, it follows
+ * from the token's rules alone, so callers without a token get it too.
+ */
+export async function hiddenHeader(
+  request: ApiRequest,
+  deps: ApiDeps,
+  resource: AclResource,
+  access: AclAccess,
+): Promise<readonly string[]> {
+  const share = await withPermissions(request, deps, (authorizer) => hiddenShare(authorizer, resource, access));
+  return share === undefined ? [] : ['X-Lictor-Hidden-By-Acls', share];
 }

@@ -1,9 +1,8 @@
 import { type HealthCheck, isSameName, type NodeService } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
-import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
 import { JSON_TYPE, type Reply } from '../../reply/reply.ts';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { type ApiRequest, requireSuffix } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { requireAccess } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
@@ -26,8 +25,7 @@ type Aggregate = 'passing' | 'warning' | 'critical' | 'maintenance';
 const STATUS_CODES: Readonly<Record<Aggregate, number>> = { passing: 200, warning: 429, critical: 503, maintenance: 503 };
 
 function byName(request: ApiRequest, deps: ApiDeps): Reply {
-  const name = request.pathSuffix;
-  if (name === '') throw badRequest('Missing service Name');
+  const name = requireSuffix(request, 'service Name');
   refuseNamespace(request);
   let worst: Aggregate | undefined;
   const body: object[] = [];
@@ -42,8 +40,7 @@ function byName(request: ApiRequest, deps: ApiDeps): Reply {
 }
 
 async function byId(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const id = request.pathSuffix;
-  if (id === '') throw badRequest('Missing serviceID');
+  const id = requireSuffix(request, 'serviceID');
   refuseNamespace(request);
   const service = deps.services.get(id);
   if (request.config.aclEnabled) await requireAccess(request, deps, 'service', 'read', service?.Service);

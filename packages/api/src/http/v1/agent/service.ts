@@ -1,23 +1,41 @@
-import { expandSidecar, normaliseService, validateService } from '@lictor/mesh/internal';
+import { agentServiceFilterType, expandSidecar, normaliseService, validateService } from '@lictor/mesh/internal';
 import { LictorError, NO_TOKEN, Secret, type ServiceDefinition, serviceDefinition } from '@lictor/protocol/internal';
-import type { RegisterOptions } from '../../../contracts/index.ts';
+import type { EffectiveService, RegisterOptions } from '../../../contracts/index.ts';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { EMPTY_REPLY, type Reply } from '../../reply/reply.ts';
+import * as openApi from '../../openapi/operation.ts';
+import { EMPTY_REPLY, type Reply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readJsonBody } from '../../request/json-body.ts';
+import { parseWait } from '../../request/read-options.ts';
 import { parseGoBoolean } from '../../request/strconv.ts';
-import { confirmToken, withPermissions } from '../../routing/authorize.ts';
+import { accessCheck, confirmToken, requireAccess, requireThroughout, withPermissions } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
+import { agentServiceJson } from '../../serializers/agent-service.ts';
+import { filterItems } from './filtered.ts';
 import { requireServiceRegistration } from './registration-access.ts';
 
-/** Endpoints that change the agent's own services, and Lictor's own one by which a sidecar reports that it is ready. */
+const REPORT_PROXY_READY: openApi.Operation = {
+  id: 'reportProxyReady',
+  summary: 'Run the checks of a sidecar whose listeners have opened',
+  parameters: [openApi.segment('id', 'The service ID of the sidecar.')],
+};
+
+/** The agent's own services, and Lictor's own endpoint by which a sidecar reports that it is ready. */
 export const agentServiceRoutes = [
   { method: 'PUT', path: '/v1/agent/service/register', acl: acl.items('service', 'write'), handle: register },
   { method: 'PUT', path: '/v1/agent/service/deregister/', acl: acl.local('service', 'write', serviceName), handle: deregister },
   { method: 'PUT', path: '/v1/agent/service/maintenance/', acl: acl.local('service', 'write', serviceName), handle: maintenance },
-  { method: 'PUT', path: '/v1/agent/lictor/proxy-ready/', acl: acl.local('service', 'write', serviceName), handle: proxyReady },
+  {
+    method: 'PUT',
+    path: '/v1/agent/lictor/proxy-ready/',
+    acl: acl.local('service', 'write', serviceName),
+    handle: proxyReady,
+    openApi: REPORT_PROXY_READY,
+  },
+  { method: 'GET', path: '/v1/agent/services', acl: acl.items('service', 'read'), handle: list },
+  { method: 'GET', path: '/v1/agent/service/', acl: acl.items('service', 'read'), handle: get },
 ] as const satisfies readonly Route[];
 
 /** The name for the ACL rule: rules name services, while paths name instances. */
@@ -108,4 +126,41 @@ function requireKnown(request: ApiRequest, deps: ApiDeps): void {
   if (deps.services.get(request.pathSuffix) !== undefined) return;
   const text = `Unknown service ID ${JSON.stringify(request.pathSuffix)}. Ensure that the service ID is passed, not the service name.`;
   throw new LictorError('not-found', text);
+}
+
+async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  refuseNamespace(request);
+  const services = [...deps.services.list().values()].sort((a, b) => (a.ID < b.ID ? -1 : 1));
+  const { items, headers } = await filterItems(
+    services,
+    (authorizer, service) => authorizer.allows('service', service.Service, 'read'),
+    agentServiceFilterType,
+    request,
+    deps,
+  );
+  const { datacenter } = request.config;
+  const body = Object.fromEntries(items.map((service) => [service.ID, agentServiceJson(service, datacenter)]));
+  return valueReply(request, body, headers);
+}
+
+/** Blocks on a content hash instead of an index: `?hash=&wait=`. */
+async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  const { maxWaitMs } = parseWait(request);
+  refuseNamespace(request);
+  const id = request.pathSuffix;
+  const hash = request.query.get('hash');
+  const mayRead = accessCheck('service', 'read', () => deps.services.get(id)?.Service);
+  await requireThroughout(request, deps, mayRead);
+  let found = await deps.services.effective(id, request.token);
+  if (hash !== '' && hash === found?.contentHash)
+    found = await deps.services.waitForChange(id, hash, maxWaitMs, request.token, request.signal);
+  // Another service may have taken the ID meanwhile.
+  await requireAccess(request, deps, 'service', 'read', found?.service.Service);
+  return reply(found, id, request);
+}
+
+function reply(found: EffectiveService | undefined, id: string, request: ApiRequest): Reply {
+  if (found === undefined) throw new LictorError('not-found', `unknown service ID: ${id}`);
+  const body = agentServiceJson(found.service, request.config.datacenter, found.contentHash);
+  return valueReply(request, body, ['X-Consul-Contenthash', found.contentHash]);
 }

@@ -1,7 +1,6 @@
 import { caConfigurationRequest } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
 import { EMPTY_REPLY, jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readJsonBody } from '../../request/json-body.ts';
@@ -10,6 +9,9 @@ import { parseGoBoolean } from '../../request/strconv.ts';
 import { write } from '../../request/write.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { caConfigurationJson, serializeCaRoots } from '../../serializers/connect.ts';
+import { plainRead } from '../read.ts';
+
+const configuration = plainRead('ConnectCA.ConfigurationGet', {}, caConfigurationJson);
 
 /** /v1/connect/ca. */
 export const connectCaRoutes = [
@@ -33,11 +35,6 @@ function parsePem(request: ApiRequest): boolean {
   const pem = text === '' ? false : parseGoBoolean(text);
   if (pem === undefined) throw badRequest("The 'pem' query parameter must be a boolean value");
   return pem;
-}
-
-async function configuration(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value } = await deps.server.call('ConnectCA.ConfigurationGet', {}, readOptions(request));
-  return jsonReply(encodeJson(caConfigurationJson(value), request.indent));
 }
 
 const IGNORED_KEYS = ['CreateIndex', 'ModifyIndex', 'ClusterID'];

@@ -1,8 +1,9 @@
-import { encodeIntention } from '@lictor/mesh/internal';
+import { encodeIntention, evaluateIntention, type ExplainedDecision, parseRequestSketch, splitDefaultRule } from '@lictor/mesh/internal';
 import { type CallOptions, type Intention, type IntentionRequest, intentionRequest, LictorError } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { catalogMetaHeaders, jsonReply, metaHeaders, type Reply, TRUE_REPLY } from '../../reply/reply.ts';
+import { badRequest } from '../../errors.ts';
+import * as openApi from '../../openapi/operation.ts';
+import { catalogMetaHeaders, jsonReply, metaHeaders, type Reply, TRUE_REPLY, valueReply } from '../../reply/reply.ts';
 import { sharedListSerializer } from '../../reply/serializer.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
@@ -16,6 +17,20 @@ import { onlyParameter, parseServiceName, refuse, sourceAndDestination } from '.
 
 const serializeIntentions = sharedListSerializer(encodeIntention);
 
+const EXPLAIN_INTENTION: openApi.Operation = {
+  id: 'explainIntention',
+  summary: 'Explain whether one service may connect to another',
+  parameters: [
+    openApi.required('source', 'The calling service.'),
+    openApi.required('destination', 'The called service.'),
+    openApi.query('method', 'The method of a request to explain.'),
+    openApi.query('path', 'Its path.'),
+    openApi.query('header', 'Its headers, each as `name: value`.', openApi.listOf(openApi.text)),
+    openApi.dc,
+  ],
+  answer: openApi.named('Decision'),
+};
+
 /** /v1/connect/intentions. */
 export const intentionRoutes = [
   { method: 'GET', path: '/v1/connect/intentions', acl: acl.server('intention', 'read'), handle: list },
@@ -28,6 +43,13 @@ export const intentionRoutes = [
   { method: 'GET', path: '/v1/connect/intentions/', acl: acl.server('intention', 'read'), handle: getById },
   { method: 'PUT', path: '/v1/connect/intentions/', acl: acl.server('intention', 'write'), handle: updateById },
   { method: 'DELETE', path: '/v1/connect/intentions/', acl: acl.server('intention', 'write'), handle: deleteById },
+  {
+    method: 'GET',
+    path: '/v1/connect/intentions/explain',
+    acl: acl.server('intention', 'read'),
+    handle: explain,
+    openApi: EXPLAIN_INTENTION,
+  },
 ] as const satisfies readonly Route[];
 
 /** Read-only fields that clients send back with what they read. */
@@ -57,7 +79,7 @@ async function create(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const fail = (reason: string): LictorError => refuse(`Failed to decode request body: ${reason}`);
   const intention = await readIntention(request, fail);
   const value = await write('Intention.Create', intention, request, deps);
-  return jsonReply(encodeJson({ ID: value }, request.indent));
+  return valueReply(request, { ID: value });
 }
 
 async function match(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -72,7 +94,7 @@ async function match(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const body = Object.fromEntries(names.map((name, position) => [name, (result.value[position] ?? []).map(encodeIntention)]));
   // The header carries the default policy, because a proxy's token cannot read it from the agent's configuration.
   const policy = request.config.aclEnabled ? ['X-Lictor-Default-Intention-Policy', defaultPolicy(request.config).defaultVerdict] : [];
-  return jsonReply(encodeJson(body, request.indent), [...catalogMetaHeaders(result.meta), ...result.cacheHeaders, ...policy]);
+  return valueReply(request, body, [...catalogMetaHeaders(result.meta), ...result.cacheHeaders, ...policy]);
 }
 
 async function check(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -82,7 +104,7 @@ async function check(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { source, destination } = sourceAndDestination(request);
   const query = { source: source.name, destination: destination.name, ...(sourceType === '' ? {} : { sourceType }) };
   const { value } = await deps.server.call('Intention.Check', query, options);
-  return jsonReply(encodeJson({ Allowed: value.allowed, ...(value.audited && { Audited: true }) }, request.indent));
+  return valueReply(request, { Allowed: value.allowed, ...(value.audited && { Audited: true }) });
 }
 
 async function getExact(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -91,7 +113,7 @@ async function getExact(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { source, destination } = sourceAndDestination(request, { peers: true });
   const { value } = await deps.server.call('Intention.GetExact', { source: source.qualified, destination: destination.name }, options);
   if (value === null) throw new LictorError('not-found', NOT_FOUND);
-  return jsonReply(encodeJson(encodeIntention(value), request.indent));
+  return valueReply(request, encodeIntention(value));
 }
 
 async function putExact(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -113,7 +135,7 @@ async function deleteExact(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function getById(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const options = readOptions(request);
   const value = await findById(request.pathSuffix, deps, options);
-  return jsonReply(encodeJson(encodeIntention(value), request.indent));
+  return valueReply(request, encodeIntention(value));
 }
 
 async function findById(id: string, deps: ApiDeps, options: CallOptions): Promise<Intention> {
@@ -126,7 +148,7 @@ async function updateById(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseNamespace(request);
   const intention = await readIntention(request);
   await write('Intention.Update', { id: request.pathSuffix, intention }, request, deps);
-  return jsonReply(encodeJson({ ID: request.pathSuffix }, request.indent));
+  return valueReply(request, { ID: request.pathSuffix });
 }
 
 async function deleteById(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -138,4 +160,27 @@ async function deleteById(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 async function readIntention(request: ApiRequest, fail?: (reason: string) => LictorError): Promise<IntentionRequest> {
   const options = { goStruct: 'Alias', ignoredKeys: IGNORED_KEYS, ...(fail === undefined ? {} : { fail }) };
   return readJsonBody(request, intentionRequest, options);
+}
+
+/** GET /v1/connect/intentions/explain, Lictor's own endpoint: the decision for a source and a destination, with the rule that made it. */
+async function explain(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  const options = readOptions(request);
+  refuseNamespace(request);
+  const { source, destination } = sourceAndDestination(request, { notEmpty: true, peers: true });
+  const { query } = request;
+  const asked = parseRequestSketch({ method: query.get('method'), path: query.get('path'), header: query.all('header') });
+  if (typeof asked === 'string') throw badRequest(asked);
+  const { value } = await deps.server.call('Intention.Match', { by: 'destination', names: [destination.name], withDefault: true }, options);
+  const own = defaultPolicy(request.config);
+  const { intentions, audit, defaultVerdict = own.defaultVerdict } = splitDefaultRule(value[0] ?? []);
+  const decision = evaluateIntention({
+    source: source.peer === '' ? { name: source.name } : { name: source.name, peer: source.peer },
+    destination: destination.name,
+    intentions,
+    audit,
+    ...(defaultVerdict === own.defaultVerdict ? own : { defaultVerdict }),
+    ...(asked !== undefined && { request: asked }),
+  });
+  const explained: ExplainedDecision = { ...decision, defaultVerdict, ...(audit !== undefined && { audit }) };
+  return valueReply(request, explained);
 }

@@ -12,6 +12,7 @@ import {
   type TrafficEdge,
 } from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
+import * as openApi from '../../openapi/operation.ts';
 import { jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
 import { encodeWithLists } from '../../reply/sliced-json.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
@@ -22,9 +23,22 @@ import { acl, type Route } from '../../routing/route.ts';
 import { readableItems } from '../agent/filtered.ts';
 import { parseWindowMs } from './traffic.ts';
 
+const SUGGEST_INTENTIONS: openApi.Operation = {
+  id: 'suggestIntentions',
+  summary: 'Propose intentions for the calls that were observed',
+  parameters: [openApi.query('destination', 'Only calls to this service.'), openApi.period, openApi.dc],
+  answer: openApi.named('IntentionSuggestions'),
+};
+
 /** GET /v1/connect/intentions/suggest, Lictor's own endpoint: the intentions that the observed calls need. */
 export const suggestRoutes = [
-  { method: 'GET', path: '/v1/connect/intentions/suggest', acl: acl.items('intention', 'read'), handle: suggest },
+  {
+    method: 'GET',
+    path: '/v1/connect/intentions/suggest',
+    acl: acl.items('intention', 'read'),
+    handle: suggest,
+    openApi: SUGGEST_INTENTIONS,
+  },
 ] as const satisfies readonly Route[];
 
 type Found = ReturnType<typeof suggestIntentions>;

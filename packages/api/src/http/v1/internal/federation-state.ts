@@ -1,8 +1,6 @@
 import type { ApiDeps } from '../../deps.ts';
-import { badRequest } from '../../errors.ts';
-import { encodeJson } from '../../reply/encode-json.ts';
-import { absentReply, jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { absentReply, metaHeaders, type Reply, valueReply } from '../../reply/reply.ts';
+import { type ApiRequest, requireSuffix } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { storedInstanceJson } from '../../serializers/catalog.ts';
 import { queryMetaJson } from '../../serializers/query-meta.ts';
@@ -16,20 +14,19 @@ export const federationStateRoutes = [
 ] as const satisfies readonly Route[];
 
 async function get(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const wanted = request.pathSuffix;
-  if (wanted === '') throw badRequest('Missing datacenter name');
+  const wanted = requireSuffix(request, 'datacenter name');
   const { datacenters, meta } = await readFederation('FederationState.Get', request, deps, wanted);
   const found = datacenters.find(({ datacenter }) => datacenter === wanted);
   if (found === undefined) return absentReply(metaHeaders(meta));
   // Consul does not fill in the level at this route.
   const body = { State: stateJson(found, deps.clock.now()), ...queryMetaJson(meta), ConsistencyLevel: '' };
-  return jsonReply(encodeJson(body, request.indent), metaHeaders(meta));
+  return valueReply(request, body, metaHeaders(meta));
 }
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { datacenters, meta } = await readFederation('FederationState.Get', request, deps);
   const states = datacenters.map((each) => stateJson(each, deps.clock.now()));
-  return jsonReply(encodeJson(states, request.indent), metaHeaders(meta));
+  return valueReply(request, states, metaHeaders(meta));
 }
 
 async function listGateways(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -37,7 +34,7 @@ async function listGateways(request: ApiRequest, deps: ApiDeps): Promise<Reply> 
   const lists = datacenters.flatMap(({ datacenter, gateways }) =>
     gateways.length === 0 ? [] : [[datacenter, gateways.map(storedInstanceJson)] as const],
   );
-  return jsonReply(encodeJson(Object.fromEntries(lists), request.indent), metaHeaders(meta));
+  return valueReply(request, Object.fromEntries(lists), metaHeaders(meta));
 }
 
 /** A state is no stored row. It exists from its datacenter's first index on, and is as new as the read. */

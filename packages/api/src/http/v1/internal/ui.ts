@@ -10,9 +10,9 @@ import {
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { encodeJson, escapeHtml } from '../../reply/encode-json.ts';
-import { absentReply, jsonReply, metaHeaders, type Reply } from '../../reply/reply.ts';
+import { absentReply, jsonReply, metaHeaders, type Reply, valueReply } from '../../reply/reply.ts';
 import { sharedListSerializer, sharedTextListSerializer, type SlicedSerializer } from '../../reply/serializer.ts';
-import type { ApiRequest } from '../../request/api-request.ts';
+import { type ApiRequest, requireSuffix } from '../../request/api-request.ts';
 import { refuseNamespace } from '../../request/enterprise.ts';
 import { readOptions } from '../../request/read-options.ts';
 import { acl, type Handler, type Route } from '../../routing/route.ts';
@@ -23,7 +23,7 @@ type Method = keyof InternalContract;
 const serializeSummaries = sharedListSerializer((summary: object) => summary);
 const serializeTexts = sharedTextListSerializer(formatText);
 const filterAndPeer = ({ query }: ApiRequest) => ({ filter: query.get('filter'), peer: query.get('peer') });
-const gateway = (request: ApiRequest) => ({ gateway: nameOf('gateway', request) });
+const gateway = (request: ApiRequest) => ({ gateway: requireSuffix(request, 'gateway name') });
 
 const nodes = list('Internal.NodeDump', serializeTexts, filterAndPeer);
 const services = list('Internal.ServiceSummaries', serializeTexts, (request) => ({
@@ -56,37 +56,28 @@ function list<M extends Method>(method: M, serialize: SlicedSerializer<RpcValue<
 }
 
 async function node(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  const { value, meta } = await read(
-    'Internal.NodeInfo',
-    { node: nameOf('node', request), peer: request.query.get('peer') },
-    request,
-    deps,
-  );
+  const asked = { node: requireSuffix(request, 'node name'), peer: request.query.get('peer') };
+  const { value, meta } = await read('Internal.NodeInfo', asked, request, deps);
   return value === null ? absentReply(metaHeaders(meta)) : jsonReply(formatText(value, request.indent), metaHeaders(meta));
 }
 
 async function overview(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { value } = await read('Internal.CatalogOverview', {}, request, deps);
-  return jsonReply(encodeJson(value, request.indent));
+  return valueReply(request, value);
 }
 
 async function topology(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const { query } = request;
-  const service = nameOf('service', request);
+  const service = requireSuffix(request, 'service name');
   if (!query.has('kind')) throw badRequest('Missing service kind');
   const kind = TOPOLOGY_KINDS.find((each) => each === query.get('kind'));
   if (kind === undefined) throw badRequest(`Unsupported service kind ${JSON.stringify(query.get('kind'))}`);
   const { value, meta } = await read('Internal.ServiceTopology', { service, kind }, request, deps);
-  return jsonReply(encodeJson({ ...value, FilteredByACLs: meta.resultsFilteredByAcls }, request.indent), metaHeaders(meta));
+  return valueReply(request, { ...value, FilteredByACLs: meta.resultsFilteredByAcls }, metaHeaders(meta));
 }
 
 function formatText(json: string, indent: boolean): string {
   return indent ? encodeJson(JSON.parse(json), true) : escapeHtml(json);
-}
-
-function nameOf(noun: string, { pathSuffix }: ApiRequest): string {
-  if (pathSuffix === '') throw badRequest(`Missing ${noun} name`);
-  return pathSuffix;
 }
 
 /** Falls back to a stale read when there is no leader, as Consul does, because operators need the UI most during an outage. */

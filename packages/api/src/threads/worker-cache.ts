@@ -1,12 +1,12 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Clock, Timer } from '@lictor/base';
-import { AnswerCache } from '../kept/kept-answers.ts';
-import type { Inquiry, Tally, Verdicts } from './originals.ts';
+import { ResponseLru } from '../cache/response-cache.ts';
+import type { RevalidateRequest, ServedReport, RevalidateResponse } from './main-cache.ts';
 
-/** The main thread adds one sample for each answer of a tally, so a tally has to stay small. */
-const TALLY_MS = 20;
+/** The main thread adds one sample for each answer of a report, so a report has to stay small. */
+const REPORT_MS = 20;
 
-interface Held<Copy> {
+interface VersionedCopy<Copy> {
   readonly version: number;
   readonly copy: Copy;
 }
@@ -17,32 +17,32 @@ export interface CopyLookup<Copy> {
   confirmed: Copy | undefined;
 }
 
-/** The requests that one inquiry covers. */
+/** The requests that one revalidation covers. */
 interface Round<Copy> {
   readonly startedMs: number;
-  readonly lookups: Map<string, CopyLookup<Copy> & { held?: Held<Copy> | undefined; requests: number }>;
+  readonly lookups: Map<string, CopyLookup<Copy> & { held?: VersionedCopy<Copy> | undefined; requests: number }>;
   readonly callbacks: ((tookMs: number) => void)[];
 }
 
 /**
- * A thread's copies of kept answers. The thread knows nothing of the state, the lease or tokens. It sends a copy only when the main thread has
- * confirmed it after the request had arrived, so its answer is exactly as new as the main thread's would be. One inquiry is open at a time,
+ * A thread's copies of cached answers. The thread knows nothing of the state, the lease or tokens. It sends a copy only when the main thread has
+ * confirmed it after the request had arrived, so its answer is exactly as new as the main thread's would be. One revalidation is open at a time,
  * and the next one covers all requests that arrive meanwhile.
  */
-export class Copies<Copy> {
+export class WorkerCache<Copy> {
   readonly #port: MessagePort;
   readonly #clock: Clock;
-  readonly #held = new AnswerCache<Held<Copy>>();
+  readonly #held = new ResponseLru<VersionedCopy<Copy>>();
   #gathering: Round<Copy> | undefined;
   #asked: Round<Copy> | undefined;
   readonly #served = new Map<string, { count: number; totalMs: number }>();
-  #tallyTimer: Timer | undefined;
+  #reportTimer: Timer | undefined;
 
   constructor(port: MessagePort, clock: Clock) {
     this.#port = port;
     this.#clock = clock;
-    port.on('message', (message: Verdicts<Copy>) => {
-      if (message.kind === 'verdicts') this.#finishRound(message);
+    port.on('message', (message: RevalidateResponse<Copy>) => {
+      if (message.kind === 'revalidated') this.#finishRound(message);
     });
   }
 
@@ -55,7 +55,7 @@ export class Copies<Copy> {
     return lookup;
   }
 
-  /** Calls back when the next round has its verdicts, with the time since its first request. */
+  /** Calls back when the next round has its results, with the time since its first request. */
   afterRound(callback: (tookMs: number) => void): void {
     this.#round().callbacks.push(callback);
   }
@@ -66,14 +66,14 @@ export class Copies<Copy> {
     if (served === undefined) this.#served.set(series, (served = { count: 0, totalMs: 0 }));
     served.count++;
     served.totalMs += tookMs;
-    this.#tallyTimer ??= this.#clock.setTimer(TALLY_MS, () => this.sendTally());
+    this.#reportTimer ??= this.#clock.setTimer(REPORT_MS, () => this.sendReport());
   }
 
-  sendTally(): void {
-    if (this.#tallyTimer === undefined) return;
-    this.#tallyTimer.cancel();
-    this.#tallyTimer = undefined;
-    this.#port.postMessage({ kind: 'tally', series: this.#served } satisfies Tally);
+  sendReport(): void {
+    if (this.#reportTimer === undefined) return;
+    this.#reportTimer.cancel();
+    this.#reportTimer = undefined;
+    this.#port.postMessage({ kind: 'report', series: this.#served } satisfies ServedReport);
     this.#served.clear();
   }
 
@@ -93,23 +93,23 @@ export class Copies<Copy> {
       versions.push((lookup.held = this.#held.get(key))?.version ?? 0);
       requests.push(lookup.requests);
     }
-    this.#port.postMessage({ kind: 'inquiry', keys: [...round.lookups.keys()], versions, requests } satisfies Inquiry);
+    this.#port.postMessage({ kind: 'revalidate', keys: [...round.lookups.keys()], versions, requests } satisfies RevalidateRequest);
   }
 
-  #finishRound({ verdicts }: Verdicts<Copy>): void {
+  #finishRound({ results }: RevalidateResponse<Copy>): void {
     const round = this.#asked;
     if (round === undefined) return;
     let at = 0;
     for (const [key, lookup] of round.lookups) {
-      const verdict = verdicts[at++] ?? false;
-      if (verdict === false) this.#held.delete(key);
-      else if (verdict === true) lookup.confirmed = lookup.held?.copy;
+      const result = results[at++] ?? false;
+      if (result === false) this.#held.delete(key);
+      else if (result === true) lookup.confirmed = lookup.held?.copy;
       else {
-        lookup.confirmed = verdict.copy;
-        this.#held.set(key, verdict, verdict.sizeBytes);
+        lookup.confirmed = result.copy;
+        this.#held.set(key, result, result.sizeBytes);
       }
     }
-    // The main thread judges the next round while this one is written.
+    // The main thread revalidates the next round while this one is written.
     this.#ask();
     const tookMs = this.#clock.monotonic() - round.startedMs;
     for (const callback of round.callbacks) callback(tookMs);

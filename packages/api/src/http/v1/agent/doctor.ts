@@ -3,6 +3,7 @@ import {
   allowAll,
   type Authorizer,
   Authorizers,
+  diagnose,
   type Fact,
   factOf,
   type Facts,
@@ -22,18 +23,36 @@ import {
   type RpcValue,
   UnknownMethodError,
 } from '@lictor/protocol/internal';
-import type { ApiDeps } from '../../../deps.ts';
-import type { ApiRequest } from '../../../request/api-request.ts';
-import { confirmToken } from '../../../routing/authorize.ts';
+import type { ApiDeps } from '../../deps.ts';
+import * as openApi from '../../openapi/operation.ts';
+import { type Reply, valueReply } from '../../reply/reply.ts';
+import type { ApiRequest } from '../../request/api-request.ts';
+import { confirmToken } from '../../routing/authorize.ts';
+import { acl, type Route } from '../../routing/route.ts';
 
 /** It is longer than the default `rpc_hold_timeout`, so that a call usually ends with its own, more telling error. */
 const CALL_TIMEOUT_MS = 10_000;
+
+const CHECK_CLUSTER: openApi.Operation = {
+  id: 'checkCluster',
+  summary: "Check the agent's datacenter",
+  answer: openApi.named('DoctorReport'),
+};
+
+/** GET /v1/agent/lictor/doctor, Lictor's own endpoint. Each check has its own permissions, and says so when the token lacks one. */
+export const agentDoctorRoutes = [
+  { method: 'GET', path: '/v1/agent/lictor/doctor', acl: acl.items('operator', 'read'), handle: doctor, openApi: CHECK_CLUSTER },
+] as const satisfies readonly Route[];
+
+async function doctor(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
+  return valueReply(request, diagnose(await gatherFacts(request, deps)));
+}
 
 /**
  * Gathers what the request's token may know about this datacenter. A fact that cannot be had comes with the reason.
  * @throws LictorError `permission-denied` for a token that does not exist
  */
-export async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
+async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
   const { datacenter, nodeName: node } = request.config;
   const leader = await factOf(callOnce('Status.Leader', {}, 'stale', request, deps));
   const reads = new ServerReads(leader, request, deps);
@@ -75,34 +94,6 @@ export async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<F
   };
 }
 
-/** Reads from the leader, or else from any server: old facts help more than none when the cluster is broken. */
-class ServerReads {
-  readonly hasLeader: boolean;
-  readonly #hasServer: boolean;
-  readonly #request: ApiRequest;
-  readonly #deps: ApiDeps;
-
-  constructor(leader: Fact<string>, request: ApiRequest, deps: ApiDeps) {
-    this.#hasServer = 'value' in leader;
-    this.hasLeader = 'value' in leader && leader.value !== '';
-    this.#request = request;
-    this.#deps = deps;
-  }
-
-  async read<M extends RpcMethod>(method: M, body: RpcRequest<M>): Promise<RpcValue<M>> {
-    if (!this.#hasServer) throw new LictorError('unavailable', 'no server answers');
-    const call = (consistency: Consistency) => callOnce(method, body, consistency, this.#request, this.#deps);
-    try {
-      return await (this.hasLeader
-        ? call('default').catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : call('stale')))
-        : call('stale'));
-    } catch (error) {
-      if (!(error instanceof UnknownMethodError)) throw error;
-      throw new LictorError('rejected', 'the server that answers runs an earlier version, which lacks this check', { cause: error });
-    }
-  }
-}
-
 /** The agent resolves a new token only through the leader, so without one it asks any server. */
 async function resolvePermissions(reads: ServerReads, request: ApiRequest, deps: ApiDeps): Promise<Authorizer> {
   const { token, config } = request;
@@ -135,4 +126,32 @@ async function callOnce<M extends RpcMethod>(
 
 function isDenial(error: unknown): boolean {
   return LictorError.from(error).code === 'permission-denied';
+}
+
+/** Reads from the leader, or else from any server: old facts help more than none when the cluster is broken. */
+class ServerReads {
+  readonly hasLeader: boolean;
+  readonly #hasServer: boolean;
+  readonly #request: ApiRequest;
+  readonly #deps: ApiDeps;
+
+  constructor(leader: Fact<string>, request: ApiRequest, deps: ApiDeps) {
+    this.#hasServer = 'value' in leader;
+    this.hasLeader = 'value' in leader && leader.value !== '';
+    this.#request = request;
+    this.#deps = deps;
+  }
+
+  async read<M extends RpcMethod>(method: M, body: RpcRequest<M>): Promise<RpcValue<M>> {
+    if (!this.#hasServer) throw new LictorError('unavailable', 'no server answers');
+    const call = (consistency: Consistency) => callOnce(method, body, consistency, this.#request, this.#deps);
+    try {
+      return await (this.hasLeader
+        ? call('default').catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : call('stale')))
+        : call('stale'));
+    } catch (error) {
+      if (!(error instanceof UnknownMethodError)) throw error;
+      throw new LictorError('rejected', 'the server that answers runs an earlier version, which lacks this check', { cause: error });
+    }
+  }
 }

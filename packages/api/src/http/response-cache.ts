@@ -1,6 +1,6 @@
 import type { Secret } from '@lictor/protocol/internal';
-import { type KeptAnswer, KeptAnswers } from '../kept/kept-answers.ts';
-import { RecordedReads } from '../kept/recorded-reads.ts';
+import { type CachedResponse, ResponseCache } from '../cache/response-cache.ts';
+import { RecordedReads } from '../cache/recorded-reads.ts';
 import type { ApiDeps } from './deps.ts';
 import type { RequestHead } from './exchange.ts';
 import type { Answer } from './reply/answer.ts';
@@ -10,7 +10,7 @@ import type { RequestTarget } from './request/target.ts';
 import type { Endpoint } from './routing/router.ts';
 
 /** The encoded answer to a GET, with what the metrics and the log say about its request. */
-export interface KeptReply extends KeptAnswer {
+export interface CachedHttpResponse extends CachedResponse {
   readonly endpoint: Endpoint;
   readonly target: RequestTarget;
   /** The headers that were read for the answer, with their values. It fits no request that differs in one of them. */
@@ -20,57 +20,57 @@ export interface KeptReply extends KeptAnswer {
   lastContactMs: number;
 }
 
-/** The making of an answer that may be kept. */
+/** The making of an answer that may be cached. */
 export interface ReplyRecording {
   readonly reads: RecordedReads;
-  keep(answer: Answer): void;
+  store(answer: Answer): void;
 }
 
-/** The kept answers of the HTTP API, by token and URL. */
-export class KeptReplies {
-  readonly #answers = new KeptAnswers<KeptReply>();
+/** The cached answers of the HTTP API, by token and URL. */
+export class HttpResponseCache {
+  readonly #answers = new ResponseCache<CachedHttpResponse>();
   readonly #deps: Pick<ApiDeps, 'config' | 'tokens'>;
 
   constructor(deps: Pick<ApiDeps, 'config' | 'tokens'>) {
     this.#deps = deps;
   }
 
-  /** Returns the reply that the route would make now, if it is kept. */
-  find(message: RequestHead): KeptReply | undefined {
-    const kept = this.#answers.use(keyOf(message), 'send', (reply) => this.#fits(reply, message));
-    if (kept === undefined) return undefined;
-    const lastContactMs = Math.trunc(kept.validity.lastContactMs());
-    if (lastContactMs !== kept.lastContactMs) {
-      kept.lastContactMs = lastContactMs;
-      kept.answer = kept.answer.withHeader(LAST_CONTACT_HEADER, lastContactText(lastContactMs));
+  /** Returns the reply that the route would make now, if it is cached. */
+  find(message: RequestHead): CachedHttpResponse | undefined {
+    const cached = this.#answers.use(keyOf(message), 'send', (reply) => this.#fits(reply, message));
+    if (cached === undefined) return undefined;
+    const lastContactMs = Math.trunc(cached.validity.lastContactMs());
+    if (lastContactMs !== cached.lastContactMs) {
+      cached.lastContactMs = lastContactMs;
+      cached.answer = cached.answer.withHeader(LAST_CONTACT_HEADER, lastContactText(lastContactMs));
     }
-    return kept;
+    return cached;
   }
 
-  /** Resolves with the kept reply that `find` has left, to a consistent read or on a follower, once other servers have confirmed it. */
-  confirm({ message }: ApiRequest): Promise<KeptReply | undefined> | undefined {
+  /** Resolves with the cached reply that `find` has left, to a consistent read or on a follower, once other servers have confirmed it. */
+  confirm({ message }: ApiRequest): Promise<CachedHttpResponse | undefined> | undefined {
     return this.#answers.useConfirmed(keyOf(message), (reply) => this.#fits(reply, message));
   }
 
-  /** Returns undefined for a request whose answer is not worth keeping. */
+  /** Returns undefined for a request whose answer is not worth caching. */
   begin(endpoint: Endpoint, request: ApiRequest): ReplyRecording | undefined {
     const { message, query, target } = request;
-    // The first waits for a change, and each use of the second is logged.
+    // Blocking queries are not cached, nor are requests with `?token=`, which must be logged.
     if (query.has('index') || query.has('token')) return undefined;
     const key = keyOf(message);
     if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
     const headersRead = request.recordHeaders();
     const defaultToken = this.#deps.tokens.get('default');
-    const keep = (answer: Answer): void => {
+    const store = (answer: Answer): void => {
       const { validity } = reads;
       if (validity === undefined || request.hasWaited || request.config !== this.#deps.config()) return;
-      const kept = { validity, endpoint, target, varies: [...headersRead], defaultToken, answer, lastContactMs: Number.NaN };
+      const cached = { validity, endpoint, target, varies: [...headersRead], defaultToken, answer, lastContactMs: Number.NaN };
       // A Buffer holds all the memory of which it is a part.
       const bodyBytes = typeof answer.body === 'string' ? Buffer.byteLength(answer.body) : answer.body.buffer.byteLength;
-      this.#answers.keep(key, kept, answer.head.length + bodyBytes + String(kept.varies).length);
+      this.#answers.store(key, cached, answer.head.length + bodyBytes + String(cached.varies).length);
     };
-    return { reads, keep };
+    return { reads, store };
   }
 
   /** Drops all answers, because they were made with another configuration. */
@@ -78,7 +78,7 @@ export class KeptReplies {
     this.#answers.clear();
   }
 
-  #fits({ defaultToken, varies }: KeptReply, message: RequestHead): boolean {
+  #fits({ defaultToken, varies }: CachedHttpResponse, message: RequestHead): boolean {
     return defaultToken === this.#deps.tokens.get('default') && varies.every(([name, value]) => headerOf(message, name) === value);
   }
 }

@@ -1,17 +1,20 @@
+import { LOG_LEVELS, type LogLevel } from '@lictor/base';
 import type { ApiDeps } from '../../deps.ts';
+import { badRequest } from '../../errors.ts';
 import { encodeJson } from '../../reply/encode-json.ts';
-import { closed, JSON_TYPE, jsonReply, type Reply, streamReply } from '../../reply/reply.ts';
+import { closed, JSON_TYPE, type Reply, streamReply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { acl, type Route } from '../../routing/route.ts';
 
-/** /v1/agent/metrics. */
-export const agentMetricsRoutes = [
+/** /v1/agent/metrics and /v1/agent/monitor. */
+export const agentTelemetryRoutes = [
   { method: 'GET', path: '/v1/agent/metrics', acl: acl.agent('read'), handle: metrics },
   { method: 'GET', path: '/v1/agent/metrics/stream', acl: acl.agent('read'), handle: stream, streams: true },
+  { method: 'GET', path: '/v1/agent/monitor', acl: acl.agent('read'), handle: monitor, streams: true },
 ] as const satisfies readonly Route[];
 
 function metrics(request: ApiRequest, deps: ApiDeps): Reply {
-  if (!wantsPrometheus(request)) return jsonReply(encodeJson(deps.metricsView.json(), request.indent));
+  if (!wantsPrometheus(request)) return valueReply(request, deps.metricsView.json());
   if (request.config.telemetry.prometheusRetentionMs <= 0) {
     const reason = 'Prometheus is not enabled since its retention time is not positive';
     return { status: 200, contentType: JSON_TYPE, headers: ['X-Consul-Reason', reason], body: '' };
@@ -36,4 +39,23 @@ function stream(_request: ApiRequest, deps: ApiDeps): Reply {
     await closed(sink);
     unsubscribe();
   });
+}
+
+/** GET /v1/agent/monitor: log lines until the client disconnects. */
+function monitor(request: ApiRequest, deps: ApiDeps): Reply {
+  const level = parseLevel(request.query.get('loglevel'));
+  const json = request.query.has('logjson');
+  return streamReply(JSON_TYPE, async (sink) => {
+    const unsubscribe = deps.logs.subscribe({ level, json }, (line) => sink.write(line.endsWith('\n') ? line : `${line}\n`));
+    await closed(sink);
+    unsubscribe();
+  });
+}
+
+function parseLevel(text: string): LogLevel {
+  if (text === '') return 'info';
+  const lower = text.toLowerCase();
+  const level = lower === 'err' ? 'error' : LOG_LEVELS.find((known) => known === lower);
+  if (level === undefined) throw badRequest(`Unknown log level: ${text}`);
+  return level;
 }

@@ -3,7 +3,7 @@ import * as dnsPacket from 'dns-packet';
 import { assert, expect, it } from 'vitest';
 import { decodeRequest } from './decode.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
-import { encodeKept } from './kept-resolutions.ts';
+import { encodeCached } from './record-cache.ts';
 import type { Resolution } from './record.ts';
 
 const NAME = 'web.service.consul';
@@ -17,7 +17,7 @@ const OPTIONS = {
 };
 const questionWith = (id: number): Buffer => dnsPacket.encode({ id, questions: [{ name: NAME, type: 'A' }] });
 
-it.each([1, 2, 3, 4])('gives each client its own ID and order of %i kept records, as if they were encoded anew', (length) => {
+it.each([1, 2, 3, 4])('gives each client its own ID and order of %i cached records, as if they were encoded anew', (length) => {
   const decoded = decodeRequest(questionWith(0));
   assert(decoded.kind === 'request');
   const answers: Resolution['answers'] = Array.from({ length }, (_, at) => ({
@@ -25,10 +25,12 @@ it.each([1, 2, 3, 4])('gives each client its own ID and order of %i kept records
     additionals: [],
   }));
   const resolution: Resolution = { rcode: 0, answers, authorities: [], order: 'random' };
-  const kept = { request: decoded.request, resolution };
+  const cached = { request: decoded.request, resolution };
   const [random, sameRandom] = [seededRandom(length), seededRandom(length)];
   const clients = Array.from({ length: 100 }, (_, id): FitOptions => ({ ...OPTIONS, transport: id % 4 === 0 ? 'tcp' : 'udp' }));
-  expect(clients.map((options, id) => encodeKept(kept, questionWith(id), options, random))).toEqual(
-    clients.map((options, id) => fitResponse({ ...kept.request, id }, { ...resolution, answers: shuffled(answers, sameRandom) }, options)),
+  expect(clients.map((options, id) => encodeCached(cached, questionWith(id), options, random))).toEqual(
+    clients.map((options, id) =>
+      fitResponse({ ...cached.request, id }, { ...resolution, answers: shuffled(answers, sameRandom) }, options),
+    ),
   );
 });

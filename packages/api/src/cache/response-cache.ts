@@ -13,17 +13,17 @@ const RECENT_REQUESTS = 1 << 13;
 const ADMITTED_WHEN_FULL = 16;
 
 /**
- * An answer that is sent counts as a query. One for which the main thread vouches, for some requests at a worker thread,
- * is counted when that has sent it.
+ * An answer that is sent counts as a query. One that the main thread revalidates for the requests of a worker thread
+ * is counted when the worker has sent it.
  */
-export type Purpose = 'send' | { readonly vouchesFor: number };
+export type CacheUse = 'send' | { readonly workerRequests: number };
 
-export interface KeptAnswer {
+export interface CachedResponse {
   readonly validity: Validity;
 }
 
 /** Holds a limited amount of answers, and drops the least recently used ones. */
-export class AnswerCache<Answer extends object> {
+export class ResponseLru<Answer extends object> {
   readonly #answers = new LRUCache<string, Answer>({ maxSize: MAX_BYTES, maxEntrySize: MAX_ENTRY_BYTES });
 
   get isFull(): boolean {
@@ -49,11 +49,11 @@ export class AnswerCache<Answer extends object> {
 }
 
 /**
- * Keeps encoded answers for as long as their validity holds. A key has to contain the caller's token, unless the cache is cleared when that
+ * Caches encoded answers for as long as their validity holds. A key has to contain the caller's token, unless the cache is cleared when that
  * changes.
  */
-export class KeptAnswers<Answer extends KeptAnswer> {
-  readonly #answers = new AnswerCache<Answer>();
+export class ResponseCache<Answer extends CachedResponse> {
+  readonly #answers = new ResponseLru<Answer>();
   readonly #recentHashes = new Uint32Array(RECENT_REQUESTS);
   #repeatsWhileFull = 0;
 
@@ -61,10 +61,10 @@ export class KeptAnswers<Answer extends KeptAnswer> {
    * Returns the answer that may be sent now, and drops one that is outdated.
    * @param fits tells whether the answer suits the request in ways that the key does not cover
    */
-  use(key: string, purpose: Purpose, fits?: (answer: Answer) => boolean): Answer | undefined {
+  use(key: string, purpose: CacheUse, fits?: (answer: Answer) => boolean): Answer | undefined {
     const answer = this.#answers.get(key);
     if (answer === undefined || fits?.(answer) === false) return undefined;
-    if (purpose === 'send' ? answer.validity.holds() : answer.validity.holds(false, purpose.vouchesFor)) return answer;
+    if (purpose === 'send' ? answer.validity.holds() : answer.validity.holds(false, purpose.workerRequests)) return answer;
     if (answer.validity.needsConfirmation !== true) this.#answers.delete(key);
     return undefined;
   }
@@ -81,7 +81,7 @@ export class KeptAnswers<Answer extends KeptAnswer> {
   }
 
   /**
-   * Notes a request without a kept answer, and tells whether its answer should be kept. Only a request that has come before is admitted,
+   * Notes a request without a cached answer, and tells whether its answer should be cached. Only a request that has come before is admitted,
    * so that a scan of many keys neither pays for the cache nor empties it.
    */
   admits(key: string): boolean {
@@ -95,7 +95,7 @@ export class KeptAnswers<Answer extends KeptAnswer> {
     return !this.#answers.isFull || ++this.#repeatsWhileFull % ADMITTED_WHEN_FULL === 0;
   }
 
-  keep(key: string, answer: Answer, sizeBytes: number): void {
+  store(key: string, answer: Answer, sizeBytes: number): void {
     this.#answers.set(key, answer, sizeBytes);
   }
 

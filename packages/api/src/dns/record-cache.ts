@@ -1,8 +1,8 @@
 import { memoised, type Random, shuffled } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { Secret } from '@lictor/protocol/internal';
-import { type KeptAnswer, KeptAnswers, type Purpose } from '../kept/kept-answers.ts';
-import { RecordedReads } from '../kept/recorded-reads.ts';
+import { type CachedResponse, ResponseCache, type CacheUse } from '../cache/response-cache.ts';
+import { RecordedReads } from '../cache/recorded-reads.ts';
 import { type FitOptions, fitResponse } from './fit.ts';
 import type { DnsRequest, Resolution } from './record.ts';
 
@@ -10,70 +10,70 @@ import type { DnsRequest, Resolution } from './record.ts';
 const RECORD_BYTES = 2048;
 const ID_BYTES = 2;
 /** Three answers have six orders, whose messages need less memory than their records. */
-const MAX_ANSWERS_OF_KEPT_MESSAGE = 3;
+const MAX_ANSWERS_OF_CACHED_MESSAGE = 3;
 
 /** The encoded messages of a question, by the order of their answers. They are strings, because a small buffer would hold its whole pool. */
-const messagesOf = memoised((_resolved: Resolved): string[] => []);
+const messagesOf = memoised((_resolved: CachedRecords): string[] => []);
 
 /** A decoded request with its records. */
-export interface Resolved {
+export interface CachedRecords {
   readonly request: DnsRequest;
   readonly resolution: Resolution;
 }
 
 /** What the answers to all questions depend on, besides their reads. */
-export interface Circumstances {
+export interface CacheScope {
   readonly config: RuntimeConfig;
   readonly token: Secret;
 }
 
-/** The resolution of a question whose records may be kept. */
+/** The resolution of a question whose records may be cached. */
 export interface ResolutionRecording {
   readonly reads: RecordedReads;
-  keep(resolved: Resolved): void;
+  store(resolved: CachedRecords): void;
 }
 
 /**
- * The kept records of questions, by the bytes of their messages. The records are shuffled for each request, so that every client gets
+ * The cached records of questions, by the bytes of their messages. The records are shuffled for each request, so that every client gets
  * an order and a choice of its own.
  */
-export class KeptResolutions {
-  readonly #answers = new KeptAnswers<Resolved & KeptAnswer>();
-  #circumstances: Circumstances | undefined;
+export class DnsRecordCache {
+  readonly #answers = new ResponseCache<CachedRecords & CachedResponse>();
+  #scope: CacheScope | undefined;
 
-  find(key: string, circumstances: Circumstances, purpose: Purpose = 'send'): Resolved | undefined {
-    if (!this.#isFor(circumstances)) {
+  find(key: string, scope: CacheScope, purpose: CacheUse = 'send'): CachedRecords | undefined {
+    if (!this.#isFor(scope)) {
       this.#answers.clear();
-      this.#circumstances = circumstances;
+      this.#scope = scope;
     }
     return this.#answers.use(key, purpose);
   }
 
-  /** Returns undefined for a message whose records are not worth keeping. */
-  begin(message: Buffer, circumstances: Circumstances): ResolutionRecording | undefined {
+  /** Returns undefined for a message whose records are not worth caching. */
+  begin(message: Buffer, scope: CacheScope): ResolutionRecording | undefined {
     const key = keyOf(message);
     if (!this.#answers.admits(key)) return undefined;
     const reads = new RecordedReads();
-    const keep = ({ request, resolution }: Resolved): void => {
+    const store = ({ request, resolution }: CachedRecords): void => {
       const { validity } = reads;
-      if (validity === undefined || resolution.order === undefined || !this.#isFor(circumstances)) return;
-      this.#answers.keep(key, { request, resolution, validity }, sizeOf(resolution));
+      if (validity === undefined || resolution.order === undefined || !this.#isFor(scope)) return;
+      this.#answers.store(key, { request, resolution, validity }, sizeOf(resolution));
     };
-    return { reads, keep };
+    return { reads, store };
   }
 
-  #isFor({ config, token }: Circumstances): boolean {
-    return config === this.#circumstances?.config && token === this.#circumstances.token;
+  #isFor({ config, token }: CacheScope): boolean {
+    return config === this.#scope?.config && token === this.#scope.token;
   }
 }
 
-/** Puts the answer to one message together from kept records. They end with the configuration, so their options for UDP stay the same. */
-export function encodeKept(resolved: Resolved, message: Buffer, options: FitOptions, random: Random): Buffer {
+/** Puts the answer to one message together from cached records. They end with the configuration, so their options for UDP stay the same. */
+export function encodeCached(resolved: CachedRecords, message: Buffer, options: FitOptions, random: Random): Buffer {
   const { request, resolution } = resolved;
   const answers = resolution.order === 'random' ? shuffled(resolution.answers, random) : resolution.answers;
   const encode = (): Buffer => fitResponse(request, { ...resolution, answers }, options);
   let response: Buffer;
-  if (options.transport === 'udp' && answers.length <= MAX_ANSWERS_OF_KEPT_MESSAGE) {
+  if (options.transport === 'udp' && answers.length <= MAX_ANSWERS_OF_CACHED_MESSAGE) {
     const order = answers.reduce((number, answer) => number * answers.length + resolution.answers.indexOf(answer), 0);
     response = Buffer.from((messagesOf(resolved)[order] ??= encode().toString('latin1')), 'latin1');
   } else response = encode();
@@ -81,7 +81,7 @@ export function encodeKept(resolved: Resolved, message: Buffer, options: FitOpti
   return response;
 }
 
-/** An estimate of the memory of kept records. */
+/** An estimate of the memory of cached records. */
 export function sizeOf(resolution: Resolution): number {
   const records = resolution.answers.reduce((sum, { additionals, metadata = [] }) => sum + 1 + additionals.length + metadata.length, 0);
   return records * RECORD_BYTES;
