@@ -1,3 +1,4 @@
+import { isObject } from '@lictor/base';
 import { InputError } from '@lictor/protocol/internal';
 import type { ConfigFormat, ConfigText } from './source/index.ts';
 
@@ -13,6 +14,8 @@ export interface ConfigFiles {
 
 export class ConfigFileError extends Error {
   override readonly name = 'ConfigFileError';
+  /** The system's code, such as `ENOENT`. */
+  readonly code = isObject(this.cause) ? this.cause['code'] : undefined;
 }
 
 export interface FoundFiles {
@@ -24,7 +27,7 @@ export interface FoundFiles {
 export function readConfigFiles(files: ConfigFiles, paths: readonly string[], format: ConfigFormat | undefined): FoundFiles {
   const warnings: string[] = [];
   const texts = paths.flatMap((path): ConfigText[] => {
-    if (!open(path, () => files.isDirectory(path))) {
+    if (!attempt(path, 'opened', () => files.isDirectory(path))) {
       if (format === undefined && formatOf(path) === undefined) {
         throw new InputError('unknown extension: it must be .hcl or .json, or -config-format must be set', { file: path });
       }
@@ -36,10 +39,10 @@ export function readConfigFiles(files: ConfigFiles, paths: readonly string[], fo
 }
 
 function readFolder(files: ConfigFiles, folder: string, format: ConfigFormat | undefined, warnings: string[]): ConfigText[] {
-  const names = [...open(folder, () => files.list(folder))].sort();
+  const names = [...attempt(folder, 'opened', () => files.list(folder))].sort();
   return names.flatMap((name): ConfigText[] => {
     const path = `${folder.replace(/\/+$/, '')}/${name}`;
-    if (open(path, () => files.isDirectory(path))) return [];
+    if (attempt(path, 'opened', () => files.isDirectory(path))) return [];
     if (format === undefined && formatOf(path) === undefined) {
       warnings.push(`skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
       return [];
@@ -49,20 +52,15 @@ function readFolder(files: ConfigFiles, folder: string, format: ConfigFormat | u
 }
 
 function readText(files: ConfigFiles, path: string, format: ConfigFormat | undefined): ConfigText {
-  try {
-    return { name: path, format: format ?? formatOf(path) ?? 'hcl', text: files.read(path) };
-  } catch (error) {
-    if (!(error instanceof ConfigFileError)) throw error;
-    throw new InputError(`cannot be read: ${error.message}`, { file: path }, { cause: error });
-  }
+  return { name: path, format: format ?? formatOf(path) ?? 'hcl', text: attempt(path, 'read', () => files.read(path)) };
 }
 
-function open<T>(path: string, action: () => T): T {
+function attempt<T>(path: string, verb: 'opened' | 'read', action: () => T): T {
   try {
     return action();
   } catch (error) {
     if (!(error instanceof ConfigFileError)) throw error;
-    throw new InputError(`cannot be opened: ${error.message}`, { file: path }, { cause: error });
+    throw new InputError(`cannot be ${verb}: ${error.message}`, { file: path }, { cause: error });
   }
 }
 

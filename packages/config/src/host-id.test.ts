@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { deriveHostNodeId } from './host-id.ts';
+import { deriveHostNodeId } from './node-id.ts';
 
 const ID = '0123abcd-0000-4000-8000-00000000000f';
 const derive = (files: Readonly<Record<string, string>>): string | undefined => deriveHostNodeId((file) => files[file] ?? '');

@@ -13,10 +13,11 @@ export type {
   JoinConfig,
   ListenAddress,
   MetricsProxyConfig,
+  S3SnapshotStorage,
+  SnapshotsConfig,
   TlsSettings,
 } from './built-config.ts';
 export { loadConfig, type LoadEnvironment, type RuntimeConfig, type ServerSettings } from './released.ts';
-export type { S3SnapshotStorage, SnapshotsConfig } from './built-config.ts';
 export type { FetchedLayer } from './source/fetched.ts';
 export type { FlagValues } from './source/flags.ts';
 export { systemLoadEnvironment } from './system.ts';

@@ -90,11 +90,10 @@ function defaultInterface(): string {
  * @param ipv6 The text of `/proc/net/ipv6_route`: destination, prefix, four more, metric, two counters, flags, name
  */
 export function parseLinuxRoutes(ipv4: string, ipv6: string): string {
-  const rows = (text: string): string[][] => text.split('\n').map((line) => line.trim().split(/\s+/));
-  const four = rows(ipv4).flatMap(([name = '', destination, , , , , metric, mask]) =>
+  const four = rowsOf(ipv4).flatMap(([name = '', destination, , , , , metric, mask]) =>
     destination === '00000000' && mask === '00000000' ? [{ name, metric: Number(metric) }] : [],
   );
-  const six = rows(ipv6).flatMap(([destination = '', prefix, , , , metric = '', , , , name = '']) =>
+  const six = rowsOf(ipv6).flatMap(([destination = '', prefix, , , , metric = '', , , , name = '']) =>
     /^0{32}$/.test(destination) && prefix === '00' && name !== 'lo' ? [{ name, metric: Number.parseInt(metric, 16) }] : [],
   );
   const [first] = (four.length > 0 ? four : six).sort((one, other) => one.metric - other.metric);

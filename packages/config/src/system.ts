@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { systemClock } from '@lictor/base/system';
 import { decodeInputText } from '@lictor/protocol/internal';
-import { ConfigFileError, type ConfigFiles } from './files.ts';
+import { ConfigFileError } from './files.ts';
 import type { LoadEnvironment } from './load.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
 import { checkAgentTls, type TlsConfig } from './tls/load.ts';
@@ -23,21 +23,16 @@ export const systemLoadEnvironment: LoadEnvironment<TlsConfig> = {
     return process.env['CONSUL_INTRO_TOKEN'];
   },
   listInterfaces: listSystemInterfaces,
-  files: createSystemFiles(),
-  checkTls: (config, context) => checkAgentTls(config, systemClock.now(), context),
-};
-
-function createSystemFiles(): ConfigFiles {
-  return {
+  files: {
     isDirectory: (path) => attempt(() => statSync(path).isDirectory()),
     list: (path) => attempt(() => readdirSync(path)),
-    read: (path) =>
-      decodeInputText(
-        attempt(() => readFileSync(path)),
-        path,
-      ),
-  };
-}
+    read: (path) => {
+      const bytes = attempt(() => readFileSync(path));
+      return decodeInputText(bytes, path);
+    },
+  },
+  checkTls: (config, context) => checkAgentTls(config, systemClock.now(), context),
+};
 
 function attempt<T>(action: () => T): T {
   try {

@@ -2,6 +2,7 @@ import { ACL_DOWN_POLICIES, InputError, Secret } from '@lictor/protocol/internal
 import type { AclOptions } from '../built-config.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
+import { invalidOption } from './rules.ts';
 
 const LOG_ONLY_WARNING =
   'acl.log_only is set: requests that ACLs would refuse are logged and carried out. Only the ACL system itself is protected.';
@@ -28,7 +29,7 @@ export function buildAcl(raw: RawReader): Pick<RuntimeConfig, 'aclEnabled' | 'ac
 /** @returns warnings @throws InputError */
 export function validateAcl({ aclEnabled, aclOptions }: RuntimeConfig): string[] {
   if (!aclOptions.isLogOnly) return [];
-  if (!aclEnabled) throw new InputError('acl.log_only (-log-only) requires acl.enabled = true', { key: 'acl.log_only' });
+  if (!aclEnabled) throw invalidOption('acl.log_only', '(-log-only) requires acl.enabled = true');
   return [LOG_ONLY_WARNING];
 }
 

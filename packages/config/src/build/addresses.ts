@@ -6,36 +6,20 @@ import type { RuntimeConfig } from '../runtime-config.ts';
 import { type InterfaceAddress, privateIpv4Of, publicIpv6Of } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
+import { invalidOption } from './rules.ts';
 
 const MAX_PORT = 65_535;
 const ANY = new Set(['0.0.0.0', '::', '[::]']);
 
-type AddressParts = Pick<
-  RuntimeConfig,
-  | 'bindAddress'
-  | 'advertiseAddress'
-  | 'advertiseAddressWan'
-  | 'taggedAddresses'
-  | 'clientAddresses'
-  | 'httpListen'
-  | 'httpsListen'
-  | 'grpcListen'
-  | 'grpcTlsListen'
-  | 'dnsListen'
-  | 'ports'
-  | 'sidecarPorts'
-  | 'exposePorts'
->;
-
 /** Reads addresses and ports. @throws InputError with Consul's text */
-export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevMode: boolean): AddressParts {
+export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevMode: boolean) {
   const ports = readPorts(raw, isDevMode);
   const expand = (key: KeyOf<'string'>): readonly string[] => expander.addresses(key, raw.string(key));
   const bindAddress = readBindAddress(raw, expander);
   const advertised = readAdvertised(raw, expander, bindAddress);
   const clientAddresses = expand('client_addr');
   if (clientAddresses.some((address) => address.startsWith('unix://')))
-    throw new InputError('client_addr cannot be a unix socket: addresses.http can', { key: 'client_addr' });
+    throw invalidOption('client_addr', 'cannot be a unix socket: addresses.http can');
   const listen = (key: KeyOf<'string'>, port: number): ListenAddress[] => {
     const own = expand(key);
     return (own.length > 0 ? own : clientAddresses).flatMap((address) => listenAddress(raw, address, port));
@@ -111,11 +95,7 @@ function refuseAnyAddress(name: string, key: string): InputError {
   return new InputError(`${name} address cannot be 0.0.0.0, :: or [::]`, { key });
 }
 
-function readAdvertised(
-  raw: RawReader,
-  expander: AddressExpander,
-  bindAddress: string,
-): Pick<AddressParts, 'advertiseAddress' | 'advertiseAddressWan' | 'taggedAddresses'> {
+function readAdvertised(raw: RawReader, expander: AddressExpander, bindAddress: string) {
   if (ANY.has(raw.string('advertise_addr'))) throw refuseAnyAddress('Advertise', 'advertise_addr');
   if (ANY.has(raw.string('advertise_addr_wan'))) throw refuseAnyAddress('Advertise WAN', 'advertise_addr_wan');
   const first = (key: KeyOf<'string'>): string | undefined => expander.address(key, raw.string(key));
@@ -130,8 +110,8 @@ function readAdvertised(
 
 function addFamilies(tagged: Record<string, string>, tag: 'lan' | 'wan', address: string, ipv4?: string, ipv6?: string): void {
   const key = tag === 'lan' ? 'advertise_addr' : 'advertise_addr_wan';
-  if (ipv4 !== undefined && !isIPv4(ipv4)) throw new InputError(`${key}_ipv4 must be an ipv4 address`, { key: `${key}_ipv4` });
-  if (ipv6 !== undefined && isIPv4(ipv6)) throw new InputError(`${key}_ipv6 must be an ipv6 address`, { key: `${key}_ipv6` });
+  if (ipv4 !== undefined && !isIPv4(ipv4)) throw invalidOption(`${key}_ipv4`, 'must be an ipv4 address');
+  if (ipv6 !== undefined && isIPv4(ipv6)) throw invalidOption(`${key}_ipv6`, 'must be an ipv6 address');
   const four = ipv4 ?? (isIPv4(address) ? address : undefined);
   const six = ipv6 ?? (isIPv4(address) ? undefined : address);
   if (four !== undefined) tagged[`${tag}_ipv4`] = four;

@@ -2,9 +2,9 @@ import { InputError, Secret } from '@lictor/protocol/internal';
 import type { ServerSettings } from '../built-config.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
-import { isAddress } from './auto-encrypt.ts';
 import type { AddressExpander } from './expand.ts';
 import { readJoinAddresses } from './join-addresses.ts';
+import { invalidOption, isAddress } from './rules.ts';
 
 const ENABLED = 'auto_config.enabled';
 const AUTHORIZATION = 'auto_config.authorization.enabled';
@@ -124,5 +124,5 @@ function broken(rules: readonly Rule[]): readonly string[] {
 
 function requireAll(key: string, rules: readonly Rule[]): void {
   const [message] = broken(rules);
-  if (message !== undefined) throw new InputError(`${key} ${message}`, { key });
+  if (message !== undefined) throw invalidOption(key, `${message}`);
 }

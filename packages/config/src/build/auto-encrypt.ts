@@ -1,7 +1,6 @@
-import { isIP } from 'node:net';
-import { InputError } from '@lictor/protocol/internal';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
+import { invalidOption, isAddress } from './rules.ts';
 
 export function buildAutoEncrypt(raw: RawReader): RuntimeConfig['autoEncrypt'] {
   return {
@@ -18,8 +17,8 @@ export function validateAutoEncrypt(
   raw: RawReader,
 ): readonly string[] {
   const { tls, allowTls } = autoEncrypt;
-  if (server && tls) throw new InputError('auto_encrypt.tls can only be used on a client.', { key: 'auto_encrypt.tls' });
-  if (!server && allowTls) throw new InputError('auto_encrypt.allow_tls can only be used on a server.', { key: 'auto_encrypt.allow_tls' });
+  if (server && tls) throw invalidOption('auto_encrypt.tls', 'can only be used on a client.');
+  if (!server && allowTls) throw invalidOption('auto_encrypt.allow_tls', 'can only be used on a server.');
   const warnings = raw
     .strings('auto_encrypt.ip_san')
     .filter((ip) => !isAddress(ip))
@@ -39,8 +38,4 @@ export function validateAutoEncrypt(
     warnings.push('auto_encrypt.tls without a CA in tls.internal_rpc.ca_file: the first host that answers is believed to be a server');
   }
   return warnings;
-}
-
-export function isAddress(text: string): boolean {
-  return isIP(text) !== 0 && !text.includes('%');
 }

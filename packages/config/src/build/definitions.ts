@@ -40,43 +40,27 @@ interface PlacedCheck {
 
 /** Warns of definitions that are valid but will not work as intended, such as two services with the same ID. */
 function warnOfDefinitions(config: RuntimeConfig, origins: Origins): readonly string[] {
+  const services = config.services.map((service) => ({ id: idOf(service), place: lineOf(service, origins) }));
   const checks = placeChecks(config, origins);
   return [
-    ...findReplacedServices(config.services, origins),
-    ...findReplacedChecks(checks),
+    ...findReplaced('service', services),
+    ...findReplaced('check', checks),
     ...checks.flatMap(({ check, place }) => explainCheck(check, config).map((problem) => `${place}: ${problem}`)),
   ];
 }
 
-/** Finds services that another one with the same ID replaces. The agent keeps the last one, as Consul does, but it is usually a mistake. */
-function findReplacedServices(services: readonly ServiceDefinition[], origins: Origins): string[] {
-  const byId = new Map<string, ServiceDefinition>();
-  const warnings: string[] = [];
-  for (const service of services) {
-    const id = idOf(service);
-    const earlier = byId.get(id);
-    byId.set(id, service);
-    if (earlier === undefined) continue;
-    const [first, second] = [earlier, service].map((definition) => lineOf(definition, origins));
-    warnings.push(`service ${JSON.stringify(id)} of ${first} is replaced by that of ${second}: give each an id of its own to run both`);
-  }
-  return warnings;
-}
-
-/** Finds checks that another one with the same ID replaces. The IDs of checks are unique on a node, not within a service. */
-function findReplacedChecks(checks: readonly PlacedCheck[]): string[] {
-  const byId = new Map<string, PlacedCheck>();
-  const warnings: string[] = [];
-  for (const found of checks) {
-    const { id, place } = found;
-    if (id === '') continue;
-    const earlier = byId.get(id);
-    byId.set(id, found);
-    if (earlier === undefined) continue;
-    const name = JSON.stringify(id);
-    warnings.push(`check ${name} of ${earlier.place} is replaced by that of ${place}: give each an id of its own to run both`);
-  }
-  return warnings;
+/**
+ * Finds definitions that another one with the same ID replaces. The agent keeps the last one, as Consul does, but it is usually a mistake.
+ * The IDs of checks are unique on a node, not within a service.
+ */
+function findReplaced(kind: 'service' | 'check', definitions: readonly Pick<PlacedCheck, 'id' | 'place'>[]): string[] {
+  const places = new Map<string, string>();
+  return definitions.flatMap(({ id, place }) => {
+    const earlier = places.get(id);
+    places.set(id, place);
+    if (id === '' || earlier === undefined) return [];
+    return `${kind} ${JSON.stringify(id)} of ${earlier} is replaced by that of ${place}: give each an id of its own to run both`;
+  });
 }
 
 function placeChecks({ services, checks }: RuntimeConfig, origins: Origins): readonly PlacedCheck[] {

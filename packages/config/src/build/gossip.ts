@@ -1,12 +1,12 @@
 import { InputError, Secret } from '@lictor/protocol/internal';
-import type { GossipConfig, GossipPoolConfig } from '../built-config.ts';
+import type { GossipConfig } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { buildFederation } from './federation.ts';
 import { readJoinAddresses, warnOfJoinAddresses } from './join-addresses.ts';
-import { isNetwork } from './network.ts';
+import { invalidOption, isNetwork } from './rules.ts';
 
 type Addresses = Pick<RuntimeConfig, 'bindAddress' | 'advertiseAddress' | 'advertiseAddressWan' | 'ports'>;
 
@@ -18,28 +18,8 @@ const MIN_RECONNECT_MS = 8 * 3_600_000;
 /** @throws InputError */
 export function buildGossip(raw: RawReader, expander: AddressExpander, addresses: Addresses, isServer: boolean): GossipConfig {
   const { bindAddress, advertiseAddress, advertiseAddressWan, ports } = addresses;
-  const lan = {
-    bindAddress: expander.address('serf_lan', raw.string('serf_lan')) ?? bindAddress,
-    advertiseAddress,
-    port: ports.serfLan,
-    join: {
-      addresses: readJoinAddresses('retry_join', raw, expander),
-      intervalMs: raw.durationMs('retry_interval'),
-      max: raw.integer('retry_max'),
-    },
-    ...readPool(raw, 'lan'),
-  };
-  const wan = {
-    bindAddress: expander.address('serf_wan', raw.string('serf_wan')) ?? bindAddress,
-    advertiseAddress: advertiseAddressWan,
-    port: ports.serfWan,
-    join: {
-      addresses: readJoinAddresses('retry_join_wan', raw, expander),
-      intervalMs: raw.durationMs('retry_interval_wan'),
-      max: raw.integer('retry_max_wan'),
-    },
-    ...readPool(raw, 'wan'),
-  };
+  const lan = { ...readPool(raw, expander, 'lan', bindAddress), advertiseAddress, port: ports.serfLan };
+  const wan = { ...readPool(raw, expander, 'wan', bindAddress), advertiseAddress: advertiseAddressWan, port: ports.serfWan };
   const advertisedMs = raw.durationMs('advertise_reconnect_timeout');
   const hasWan = isServer && ports.serfWan > 0;
   return {
@@ -56,7 +36,10 @@ export function buildGossip(raw: RawReader, expander: AddressExpander, addresses
   };
 }
 
-function readPool(raw: RawReader, pool: 'lan' | 'wan'): Pick<GossipPoolConfig, 'allowedCidrs' | 'reconnectTimeoutMs' | 'timing'> {
+function readPool(raw: RawReader, expander: AddressExpander, pool: 'lan' | 'wan', defaultAddress: string) {
+  const suffix = pool === 'lan' ? '' : '_wan';
+  const bindAddress = expander.address(`serf_${pool}`, raw.string(`serf_${pool}`)) ?? defaultAddress;
+  const addresses = readJoinAddresses(`retry_join${suffix}`, raw, expander);
   const number = (name: 'gossip_nodes' | 'suspicion_mult' | 'retransmit_mult'): number | undefined => {
     const key = `gossip_${pool}.${name}` as KeyOf<'int'>;
     return raw.isSet(key) ? atLeastOne(key, raw.integer(key)) : undefined;
@@ -74,14 +57,16 @@ function readPool(raw: RawReader, pool: 'lan' | 'wan'): Pick<GossipPoolConfig, '
     retransmitMult: number('retransmit_mult'),
   };
   return {
+    bindAddress,
+    join: { addresses, intervalMs: raw.durationMs(`retry_interval${suffix}`), max: raw.integer(`retry_max${suffix}`) },
     allowedCidrs: readNetworks(`serf_${pool}_allowed_cidrs`, raw),
-    reconnectTimeoutMs: readReconnect(pool === 'lan' ? 'reconnect_timeout' : 'reconnect_timeout_wan', raw),
+    reconnectTimeoutMs: readReconnect(`reconnect_timeout${suffix}`, raw),
     timing: Object.fromEntries(Object.entries(timing).filter(([, value]) => value !== undefined)),
   };
 }
 
 function atLeastOne(key: string, value: number): number {
-  if (value < 1) throw new InputError(`${key} cannot be ${value}. Must be greater than or equal to 1`, { key });
+  if (value < 1) throw invalidOption(key, `cannot be ${value}. Must be greater than or equal to 1`);
   return value;
 }
 
@@ -96,7 +81,7 @@ function readNetworks(key: 'serf_lan_allowed_cidrs' | 'serf_wan_allowed_cidrs', 
 /** The timeout; undefined means the default. */
 function readReconnect(key: 'reconnect_timeout' | 'reconnect_timeout_wan', raw: RawReader): number | undefined {
   const timeoutMs = raw.durationMs(key);
-  if (timeoutMs < 0) throw new InputError(`${key} cannot be negative`, { key });
+  if (timeoutMs < 0) throw invalidOption(key, 'cannot be negative');
   return timeoutMs === 0 ? undefined : timeoutMs;
 }
 
@@ -106,7 +91,7 @@ function readKey(text: string): string {
   if (written === '') return '';
   const bytes = Buffer.from(written, 'base64');
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(written) || written.length % 4 !== 0 || !KEY_BYTES.includes(bytes.length)) {
-    throw new InputError('encrypt has invalid key: it must be 16, 24 or 32 bytes in base64, as `keygen` prints them', { key: 'encrypt' });
+    throw invalidOption('encrypt', 'has invalid key: it must be 16, 24 or 32 bytes in base64, as `keygen` prints them');
   }
   return written;
 }

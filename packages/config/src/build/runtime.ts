@@ -8,15 +8,22 @@ import { buildAddresses } from './addresses.ts';
 import { buildAudit } from './audit.ts';
 import { buildAutoConfig, usesAutoConfig } from './auto-config.ts';
 import { buildAutoEncrypt } from './auto-encrypt.ts';
-import { buildCaPlugins } from './ca-plugins.ts';
+import { buildCaPlugins } from './connect-ca.ts';
 import { AddressExpander } from './expand.ts';
 import { buildGossip } from './gossip.ts';
 import { buildListeners } from './listeners.ts';
 import { buildFirstReleaseSettings, buildServerSettings, type CommonSettings } from './server-settings.ts';
 import { buildSnapshots } from './snapshots.ts';
-import { buildSyslog } from './syslog.ts';
 import { buildInternalRpcTls } from './tls.ts';
 import { buildUi } from './ui.ts';
+
+/** The numbers of RFC 5424 section 6.2.1, under the names of syslog(3). */
+const FACILITIES: ReadonlyMap<string, number> = new Map([
+  ...'KERN USER MAIL DAEMON AUTH SYSLOG LPR NEWS UUCP CRON AUTHPRIV FTP'.split(' ').map((name, code) => [name, code] as const),
+  ...Array.from({ length: 8 }, (_, local) => [`LOCAL${local}`, 16 + local] as const),
+]);
+/** The places where Go's programs, and so Consul, look for the daemon. */
+const USUAL_SOCKETS = ['/dev/log', '/var/run/syslog', '/var/run/log'];
 
 export interface BuildEnvironment {
   readonly isDevMode: boolean;
@@ -148,4 +155,16 @@ function readLogLevel(written: string): LogLevel {
     throw new InputError(`Invalid log level: ${written}. Valid log levels are: [TRACE DEBUG INFO WARN ERROR]`, { key: 'log_level' });
   }
   return found;
+}
+
+function buildSyslog(raw: RawReader, warnings: string[]): Pick<RuntimeConfig['log'], 'syslog'> {
+  if (!raw.boolean('enable_syslog')) return {};
+  const name = raw.string('syslog_facility');
+  const facility = FACILITIES.get(name.toUpperCase());
+  if (facility === undefined) {
+    warnings.push(`syslog is off: syslog_facility is ${JSON.stringify(name)}, and must be one of ${[...FACILITIES.keys()].join(', ')}`);
+    return {};
+  }
+  const socket = raw.string('syslog_socket');
+  return { syslog: { facility, sockets: socket === '' ? USUAL_SOCKETS : [socket] } };
 }

@@ -1,8 +1,9 @@
-import { InputError, Secret } from '@lictor/protocol/internal';
+import { Secret } from '@lictor/protocol/internal';
+import type { S3SnapshotStorage, SnapshotsConfig } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
 import { snapshotOptions } from '../options/snapshots.ts';
-import type { S3SnapshotStorage, SnapshotsConfig } from '../built-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
+import { invalidOption } from './rules.ts';
 
 const PATH = 'snapshots.local_storage.path';
 const BUCKET = 'snapshots.aws_storage.s3_bucket';
@@ -14,17 +15,17 @@ export function buildSnapshots(raw: RawReader, origins: Origins): SnapshotsConfi
   const written = snapshotOptions.find(({ key }) => origins.placeOf(key) !== undefined);
   if (written === undefined) return undefined;
   const [path, bucket] = [raw.string(PATH), raw.string(BUCKET)];
-  if (path === '' && bucket === '') throw invalid(written.key, `needs a destination: set ${PATH} or ${BUCKET}`);
-  if (path !== '' && bucket !== '') throw invalid(BUCKET, `cannot be used together with ${PATH}`);
+  if (path === '' && bucket === '') throw invalidOption(written.key, `needs a destination: set ${PATH} or ${BUCKET}`);
+  if (path !== '' && bucket !== '') throw invalidOption(BUCKET, `cannot be used together with ${PATH}`);
   const [intervalMs, retain] = [raw.durationMs('snapshots.interval'), raw.integer('snapshots.retain')];
-  if (intervalMs < MIN_INTERVAL_MS) throw invalid('snapshots.interval', 'must be at least 1s');
-  if (retain < 0) throw invalid('snapshots.retain', 'cannot be negative');
+  if (intervalMs < MIN_INTERVAL_MS) throw invalidOption('snapshots.interval', 'must be at least 1s');
+  if (retain < 0) throw invalidOption('snapshots.retain', 'cannot be negative');
   return { intervalMs, retain, storage: path === '' ? buildS3(raw) : { kind: 'folder', path } };
 }
 
 function buildS3(raw: RawReader): S3SnapshotStorage {
   const bucket = raw.string(BUCKET);
-  if (bucket.includes('/')) throw invalid(BUCKET, 'must be the name of the bucket alone: a folder belongs into s3_key_prefix');
+  if (bucket.includes('/')) throw invalidOption(BUCKET, 'must be the name of the bucket alone: a folder belongs into s3_key_prefix');
   return {
     kind: 's3',
     bucket,
@@ -47,11 +48,11 @@ function readKeys(raw: RawReader): S3SnapshotStorage['keys'] {
   const secretAccessKey = new Secret(raw.string('snapshots.aws_storage.secret_access_key'));
   const sessionToken = new Secret(raw.string('snapshots.aws_storage.session_token'));
   if (accessKeyId === '') {
-    if (!secretAccessKey.isEmpty) throw invalid('snapshots.aws_storage.secret_access_key', 'needs access_key_id');
-    if (!sessionToken.isEmpty) throw invalid('snapshots.aws_storage.session_token', 'needs access_key_id');
+    if (!secretAccessKey.isEmpty) throw invalidOption('snapshots.aws_storage.secret_access_key', 'needs access_key_id');
+    if (!sessionToken.isEmpty) throw invalidOption('snapshots.aws_storage.session_token', 'needs access_key_id');
     return undefined;
   }
-  if (secretAccessKey.isEmpty) throw invalid('snapshots.aws_storage.access_key_id', 'needs secret_access_key');
+  if (secretAccessKey.isEmpty) throw invalidOption('snapshots.aws_storage.access_key_id', 'needs secret_access_key');
   return { accessKeyId, secretAccessKey, sessionToken: sessionToken.isEmpty ? undefined : sessionToken };
 }
 
@@ -59,9 +60,5 @@ function readKeys(raw: RawReader): S3SnapshotStorage['keys'] {
 function readUrl(raw: RawReader, key: KeyOf<'string'>): string {
   const url = raw.string(key);
   if (url === '' || /^https?:$/.test(URL.parse(url.includes('://') ? url : `https://${url}`)?.protocol ?? '')) return url;
-  throw invalid(key, 'must be an HTTP or HTTPS address');
-}
-
-function invalid(key: string, problem: string): InputError {
-  return new InputError(`${key} ${problem}`, { key });
+  throw invalidOption(key, 'must be an HTTP or HTTPS address');
 }

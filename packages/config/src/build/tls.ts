@@ -4,6 +4,7 @@ import type { TlsSettings } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { RawReader } from '../source/index.ts';
+import { OLD_TLS_VERSIONS } from '../source/old-names.ts';
 import { hasIssuedCertificate } from './auto-config.ts';
 import { warnOfTlsPorts } from './tls-ports.ts';
 
@@ -12,13 +13,6 @@ type Stanza = Protocol | 'defaults';
 
 const PROTOCOLS: readonly Protocol[] = ['internal_rpc', 'https', 'grpc'];
 const VERSIONS = ['TLS_AUTO', 'TLSv1_0', 'TLSv1_1', 'TLSv1_2', 'TLSv1_3'];
-/** The values of the old top-level option `tls_min_version`. */
-const OLD_VERSIONS: ReadonlyMap<string, string> = new Map([
-  ['tls10', 'TLSv1_0'],
-  ['tls11', 'TLSv1_1'],
-  ['tls12', 'TLSv1_2'],
-  ['tls13', 'TLSv1_3'],
-]);
 /** The cipher suites that an agent accepts: IANA's names, which Consul uses, and OpenSSL's. */
 const SUITES: ReadonlyMap<string, string> = new Map([
   ['TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256', 'ECDHE-ECDSA-CHACHA20-POLY1305'],
@@ -132,7 +126,7 @@ function buildCryptography(raw: RawReader, protocol: Protocol): TlsParameters {
 
 function version(raw: RawReader, stanza: Stanza): string {
   const key = `tls.${stanza}.tls_min_version` as const;
-  const written = OLD_VERSIONS.get(raw.string(key)) ?? raw.string(key);
+  const written = OLD_TLS_VERSIONS.get(raw.string(key)) ?? raw.string(key);
   if (written === '' || VERSIONS.includes(written)) return written;
   const message = `${key}: invalid TLS version: no matching TLS version found for ${written}, please specify one of [${VERSIONS.join(', ')}]`;
   throw new InputError(message, { key });
@@ -142,13 +136,8 @@ function suites(raw: RawReader, stanza: Stanza, minVersion: string): string {
   const key = `tls.${stanza}.tls_cipher_suites` as const;
   if (!raw.isSet(key)) return '';
   if (minVersion === 'TLSv1_3') throw new InputError(`${key}: TLS 1.3 cipher suites are not configurable`, { key });
-  const names =
-    raw.string(key).trim() === ''
-      ? []
-      : raw
-          .string(key)
-          .split(',')
-          .map((name) => name.trim());
+  const written = raw.string(key).trim();
+  const names = written === '' ? [] : written.split(/\s*,\s*/);
   const unknown = names.filter((name) => !SUITES.has(name));
   if (unknown.length === 0) return names.map((name) => SUITES.get(name)).join(':');
   const message = `${key}: invalid TLS cipher suites: no matching Consul Agent TLS cipher suite found for ${unknown.join(',')}`;

@@ -10,7 +10,7 @@ import { validateAutoEncrypt } from './auto-encrypt.ts';
 import { validateConnectCa } from './connect-ca.ts';
 import { validateDefinitions } from './definitions.ts';
 import { warnOfGossip } from './gossip.ts';
-import { isNetwork } from './network.ts';
+import { invalidOption, isNetwork } from './rules.ts';
 import { validateTls } from './tls.ts';
 
 const MAX_UINT32 = 2 ** 32 - 1;
@@ -73,20 +73,18 @@ export function validateRuntime(config: RuntimeConfig, { raw, origins, files, ca
 function checkNodeProxy({ nodeProxy, connect, httpListen, httpsListen }: RuntimeConfig): void {
   if (nodeProxy === undefined) return;
   const key = 'node_proxy.enabled';
-  if (!connect.enabled) throw new InputError(`${key} requires connect.enabled`, { key });
-  if (httpListen.length + httpsListen.length === 0) throw new InputError(`${key} requires an HTTP or HTTPS endpoint`, { key });
+  if (!connect.enabled) throw invalidOption(key, 'requires connect.enabled');
+  if (httpListen.length + httpsListen.length === 0) throw invalidOption(key, 'requires an HTTP or HTTPS endpoint');
 }
 
 function checkIdentity(config: RuntimeConfig, raw: RawReader, warnings: string[]): void {
   if (raw.integer('raft_protocol') !== 3) {
-    throw new InputError(`raft_protocol version ${raw.integer('raft_protocol')} is not supported by this version of Consul`, {
-      key: 'raft_protocol',
-    });
+    throw invalidOption('raft_protocol', `version ${raw.integer('raft_protocol')} is not supported by this version of Consul`);
   }
   checkBasicName('datacenter', config.datacenter);
   checkBasicName('primary_datacenter', config.primaryDatacenter);
   warnings.push(...warnOfSecondary(config));
-  if (config.dataDir === null && !config.devMode) throw new InputError('data_dir cannot be empty', { key: 'data_dir' });
+  if (config.dataDir === null && !config.devMode) throw invalidOption('data_dir', 'cannot be empty');
   const path = config.ui.contentPath;
   const pathError = (rule: string): InputError =>
     new InputError(`ui-content-path ${rule}. received: ${JSON.stringify(path)}`, { key: 'ui_config.content_path' });
@@ -99,18 +97,18 @@ function checkIdentity(config: RuntimeConfig, raw: RawReader, warnings: string[]
   checkNodeMeta(config.nodeMeta);
   const reserved = new RegExp(`^(service|connect|node|query|addr|${config.datacenter})\\.(${config.datacenter}\\.)?`);
   if (reserved.test(config.altDomain)) {
-    throw new InputError(`alt_domain cannot start with {service,connect,node,query,addr,${config.datacenter}}`, { key: 'alt_domain' });
+    throw invalidOption('alt_domain', `cannot start with {service,connect,node,query,addr,${config.datacenter}}`);
   }
 }
 
 function checkBasicName(key: string, value: string): void {
-  if (value === '') throw new InputError(`${key} cannot be empty`, { key });
+  if (value === '') throw invalidOption(key, 'cannot be empty');
   if (BASIC_NAME.test(value)) return;
-  throw new InputError(`${key} can only contain lowercase alphanumeric, - or _ characters. received: ${JSON.stringify(value)}`, { key });
+  throw invalidOption(key, `can only contain lowercase alphanumeric, - or _ characters. received: ${JSON.stringify(value)}`);
 }
 
 function checkNodeName(name: string, warnings: string[]): void {
-  if (name === '') throw new InputError('node_name cannot be empty', { key: 'node_name' });
+  if (name === '') throw invalidOption('node_name', 'cannot be empty');
   const quoted = JSON.stringify(name);
   if (!DNS_NAME.test(name)) {
     warnings.push(
@@ -124,7 +122,7 @@ function checkNodeName(name: string, warnings: string[]): void {
 }
 
 function checkNodeMeta(meta: Readonly<Record<string, string>>): void {
-  const fail = (reason: string): InputError => new InputError(`node_meta invalid: ${reason}`, { key: 'node_meta' });
+  const fail = (reason: string): InputError => invalidOption('node_meta', `invalid: ${reason}`);
   const entries = Object.entries(meta);
   if (entries.length > MAX_META_PAIRS) throw fail(`Node metadata cannot contain more than ${MAX_META_PAIRS} key/value pairs`);
   for (const [key, value] of entries) {
@@ -149,9 +147,7 @@ function checkServers(config: RuntimeConfig, raw: RawReader, warnings: string[])
   if (expected > 1 && isBootstrap) throw fail("'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
   const multiplier = raw.integer('performance.raft_multiplier');
   if (multiplier < 1 || multiplier > 10) {
-    throw new InputError(`performance.raft_multiplier cannot be ${multiplier}. Must be between 1 and 10`, {
-      key: 'performance.raft_multiplier',
-    });
+    throw invalidOption('performance.raft_multiplier', `cannot be ${multiplier}. Must be between 1 and 10`);
   }
   const { rejoinAgeMaxMs } = config.serverSettings;
   if (rejoinAgeMaxMs < MIN_REJOIN_AGE_MS) {
@@ -184,23 +180,16 @@ function checkHeader(name: string, value: string): void {
 function checkLimits(config: RuntimeConfig): void {
   const { soa } = config.dns;
   if (config.checkOutputMaxBytes < 1) {
-    throw new InputError('check_output_max_size must be positive, to discard check output use the discard_check_output flag', {
-      key: 'check_output_max_size',
-    });
+    throw invalidOption('check_output_max_size', 'must be positive, to discard check output use the discard_check_output flag');
   }
-  for (const [key, value] of [
-    ['udp_answer_limit', config.dns.udpAnswerLimit],
-    ['a_record_limit', config.dns.aRecordLimit],
-  ] as const) {
+  for (const [key, value] of Object.entries({ udp_answer_limit: config.dns.udpAnswerLimit, a_record_limit: config.dns.aRecordLimit })) {
     if (value < 0) {
-      throw new InputError(`dns_config.${key} cannot be ${value}. Must be greater than or equal to zero`, { key: `dns_config.${key}` });
+      throw invalidOption(`dns_config.${key}`, `cannot be ${value}. Must be greater than or equal to zero`);
     }
   }
   for (const [key, value] of Object.entries({ refresh: soa.refresh, retry: soa.retry, expire: soa.expire, min_ttl: soa.minTtl })) {
     if (value >= 0 && value <= MAX_UINT32) continue;
-    throw new InputError(`dns_config.soa.${key} cannot be ${value}: expected a number from 0 to ${MAX_UINT32}`, {
-      key: `dns_config.soa.${key}`,
-    });
+    throw invalidOption(`dns_config.soa.${key}`, `cannot be ${value}: expected a number from 0 to ${MAX_UINT32}`);
   }
   for (const [name, value] of Object.entries(config.http.responseHeaders)) checkHeader(name, value);
   for (const network of config.http.allowWriteFrom) {
@@ -235,9 +224,7 @@ function checkAddressesUnique(config: RuntimeConfig): void {
 function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
   const { statsdAddress, prefixFilter } = telemetry;
   if (statsdAddress !== '' && !parseHostPort(statsdAddress)?.port) {
-    throw new InputError(`telemetry.statsd_address ${JSON.stringify(statsdAddress)} is not host:port`, {
-      key: 'telemetry.statsd_address',
-    });
+    throw invalidOption('telemetry.statsd_address', `${JSON.stringify(statsdAddress)} is not host:port`);
   }
   validateOtlp(telemetry.otlp);
   const ignoredSinks = [
@@ -259,9 +246,9 @@ function validateTelemetry({ telemetry }: RuntimeConfig): readonly string[] {
 
 function validateOtlp({ endpoint, intervalMs }: RuntimeConfig['telemetry']['otlp']): void {
   if (!endpoint.isEmpty && !/^https?:$/.test(URL.parse(endpoint.reveal())?.protocol ?? '')) {
-    throw new InputError('telemetry.otlp_endpoint must be a URL with http:// or https://', { key: 'telemetry.otlp_endpoint' });
+    throw invalidOption('telemetry.otlp_endpoint', 'must be a URL with http:// or https://');
   }
-  if (intervalMs < 1000) throw new InputError('telemetry.otlp_interval must be at least 1s', { key: 'telemetry.otlp_interval' });
+  if (intervalMs < 1000) throw invalidOption('telemetry.otlp_interval', 'must be at least 1s');
 }
 
 /** Checks `data_dir`. A missing folder is created at start. */
@@ -273,9 +260,9 @@ function checkDataDir({ dataDir }: RuntimeConfig, files: Pick<ConfigFiles, 'isDi
   } catch (error) {
     if (!(error instanceof ConfigFileError)) throw error;
     // One of the folders above it is a file.
-    isFolder = error.message !== 'not a directory';
+    isFolder = error.code !== 'ENOTDIR';
   }
-  if (!isFolder) throw new InputError(`data_dir ${JSON.stringify(dataDir)} is not a directory`, { key: 'data_dir' });
+  if (!isFolder) throw invalidOption('data_dir', `${JSON.stringify(dataDir)} is not a directory`);
 }
 
 /**

@@ -9,7 +9,10 @@ import { snapshotOptions } from './snapshots.ts';
 import { tlsOptions } from './tls.ts';
 import type { Option, OptionType } from './types.ts';
 
-/** Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. */
+/**
+ * Every option of the agent. Flags, the file schema, defaults and the reference page derive from this list. A new option goes
+ * to the end of its subject's list.
+ */
 export const ALL_OPTIONS = [
   ...agentOptions,
   ...addressOptions,

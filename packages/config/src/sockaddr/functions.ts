@@ -1,6 +1,7 @@
+import { executeTemplate, isList, printValue, type TemplateFunction, type TemplateFunctions, type Value } from '@lictor/mesh/go-template';
 import { filterInterfaces } from './filters.ts';
-import { isList, printValue, type TemplateFunction, type TemplateFunctions, type Value } from '@lictor/mesh/go-template';
-import { InterfaceValue } from './interface-value.ts';
+import { InterfaceValue, toInterfaceValues } from './interface-value.ts';
+import type { ListInterfaces } from './interfaces.ts';
 import { firstAddress, hostMask, type IpNetwork, lastAddress, networkMask } from './ip-network.ts';
 import { sortInterfaces } from './sort.ts';
 
@@ -140,4 +141,14 @@ function signedInteger(text: string, operation: string): bigint {
   if (!/^[+-]\d{1,19}$/.test(text))
     throw new Error(`a whole number with its sign is needed for ${JSON.stringify(operation)}, not ${JSON.stringify(text)}`);
   return BigInt(text.replace('+', ''));
+}
+
+/**
+ * Expands a template of https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template; a text without `{{` is returned unchanged.
+ * @throws Error naming the problem
+ */
+export function expandTemplate(text: string, listInterfaces: ListInterfaces): string {
+  if (!text.includes('{{')) return text;
+  const interfaces = toInterfaceValues(listInterfaces());
+  return executeTemplate(text, sockaddrFunctions(interfaces), interfaces);
 }

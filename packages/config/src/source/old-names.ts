@@ -1,7 +1,13 @@
 import { ALL_OPTIONS, type Option } from '../options/index.ts';
 import type { RawConfig } from './raw.ts';
 
-const TLS_VERSIONS: Readonly<Record<string, string>> = { tls10: 'TLSv1_0', tls11: 'TLSv1_1', tls12: 'TLSv1_2', tls13: 'TLSv1_3' };
+/** The values of the old top-level option `tls_min_version`. */
+export const OLD_TLS_VERSIONS: ReadonlyMap<string, string> = new Map([
+  ['tls10', 'TLSv1_0'],
+  ['tls11', 'TLSv1_1'],
+  ['tls12', 'TLSv1_2'],
+  ['tls13', 'TLSv1_3'],
+]);
 
 /** Old names that turn another option on. */
 export const IMPLIED_OPTIONS: ReadonlyMap<string, string> = new Map([
@@ -30,7 +36,7 @@ export function translateOldNames(source: RawConfig): { readonly values: RawConf
 }
 
 function translate(key: string, value: unknown): unknown {
-  return key === 'tls_min_version' && typeof value === 'string' ? (TLS_VERSIONS[value] ?? value) : value;
+  return key === 'tls_min_version' && typeof value === 'string' ? (OLD_TLS_VERSIONS.get(value) ?? value) : value;
 }
 
 function applySideEffects(key: string, values: Map<string, unknown>): void {

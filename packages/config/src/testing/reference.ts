@@ -36,9 +36,9 @@ function formatDefault(option: Option): string {
 /** An old name is reloaded as its new one is, and an option of `tls.defaults` as those are that inherit from it. */
 function formatReload(option: Option): '' | 'partly' | 'yes' {
   const current = OPTIONS_BY_KEY.get(option.replacedBy ?? '') ?? option;
-  const heirs = ALL_OPTIONS.filter(({ inherits }) => inherits === current.key);
+  const inheriting = ALL_OPTIONS.filter(({ inherits }) => inherits === current.key);
   const implied = ALL_OPTIONS.filter(({ key }) => key === IMPLIED_OPTIONS.get(option.key));
-  const acting = [...(heirs.length > 0 ? heirs : [current]), ...implied];
+  const acting = [...(inheriting.length > 0 ? inheriting : [current]), ...implied];
   const reloaded = acting.filter(({ reloads }) => reloads !== undefined);
   if (reloaded.length === 0) return '';
   return reloaded.length === acting.length ? 'yes' : 'partly';

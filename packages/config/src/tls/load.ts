@@ -20,10 +20,7 @@ export type TlsConfig = Pick<BuiltConfig, 'http' | 'internalRpcTls' | 'grpc'>;
 /** Reads and checks all TLS files. @throws LictorError `invalid-argument` naming the file and the cause */
 export function loadAgentTls({ http, internalRpcTls }: Omit<TlsConfig, 'grpc'>, nowMs: number): AgentTls {
   const load = (settings: TlsSettings, stanza: string): TlsMaterial => {
-    const { material } = attempt(
-      () => loadTlsFiles(settings, nowMs, settings),
-      (error) => new LictorError('invalid-argument', `Failed to load TLS files: ${error.message} (${stanza})`, { cause: error }),
-    );
+    const material = loadMaterial(settings, stanza, nowMs);
     // Without CAs Node would trust the public ones.
     if (settings.verifyIncoming && material.caPems.length === 0) {
       throw new LictorError('invalid-argument', `VerifyIncoming set but no CA certificates were provided (${stanza})`);
@@ -67,10 +64,11 @@ function optionOf({ caFile, certFile, keyFile }: TlsSettings, file: string): str
   return file === caFile ? 'ca_file' : 'ca_path';
 }
 
-function attempt<T>(action: () => T, translate: (error: TlsFileError) => Error): T {
+function loadMaterial(settings: TlsSettings, stanza: string, nowMs: number): TlsMaterial {
   try {
-    return action();
+    return loadTlsFiles(settings, nowMs, settings).material;
   } catch (error) {
-    throw error instanceof TlsFileError ? translate(error) : error;
+    if (!(error instanceof TlsFileError)) throw error;
+    throw new LictorError('invalid-argument', `Failed to load TLS files: ${error.message} (${stanza})`, { cause: error });
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { InterfaceAddress } from './interfaces.ts';
-import { expandTemplate } from './template.ts';
+import { expandTemplate } from './functions.ts';
 
 const ETHERNET = ['broadcast', 'multicast'];
 const entry = (index: number, name: string, cidr: string, flags: readonly string[] = ETHERNET): InterfaceAddress => ({
