@@ -1,9 +1,10 @@
 import { type ApiDeps, type DnsDeps, ListenerThreads, SharedDns, startGrpcApi, startHttpApi } from '@lictor/api/internal';
-import { type Clock, joinHostPort, type Logger, type Random } from '@lictor/base';
+import { joinHostPort } from '@lictor/base';
 import type { Threads } from '@lictor/base/system';
 import { type Agent, ApiAuditLog } from '@lictor/client-agent/internal';
 import { API_VERSION } from '@lictor/protocol/internal';
 import type { LogHub, MetricsRegistry } from '@lictor/telemetry';
+import type { CommonDeps } from './deps.ts';
 import type { Gossip } from './gossip/index.ts';
 import type { NodeRole } from './role/role.ts';
 import { collectStats } from './role/stats.ts';
@@ -21,10 +22,7 @@ export interface ServedParts {
   readonly surveyAgents: ApiDeps['surveyAgents'];
 }
 
-export interface ListenerDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface ListenerDeps extends CommonDeps {
   readonly metrics: MetricsRegistry;
   /** Registers the step that stops a part. */
   readonly onStop: (step: () => Promise<void> | void) => void;

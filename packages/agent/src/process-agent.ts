@@ -6,15 +6,14 @@ import type { CaProviderFactory } from '@lictor/pki/internal';
 import { API_VERSION, LictorError } from '@lictor/protocol/internal';
 import { formatInterval, type LogHub } from '@lictor/telemetry';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
-import { measureDisk } from './doctor/disk-usage.ts';
-import { startSurveys } from './doctor/index.ts';
+import { startSurveys } from './doctor/survey.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
 import type { NodeRole, RoleDeps, ServerTiming } from './role/role.ts';
 import type { ServiceNotifier } from './service-manager/notifier.ts';
 import { resolveConfig, type ResolvedConfig } from './settings/resolve-config.ts';
 import type { SettingsSource } from './settings/source.ts';
-import { REAL_SYSTEM, type SystemAdapters } from './system-adapters.ts';
+import { measureDisk, REAL_SYSTEM, type SystemAdapters } from './system-adapters.ts';
 
 /** An agent that runs in this process. */
 export interface ProcessAgent {

@@ -1,3 +1,4 @@
+import { statfs } from 'node:fs/promises';
 import type { Clock } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import type { Transport as GossipTransport } from '@lictor/gossip';
@@ -27,3 +28,11 @@ export const REAL_SYSTEM: SystemAdapters = {
   wrapGossip: (transport) => transport,
   wrapStorage: (storage) => storage,
 };
+
+/** Measures the file system that holds a folder. */
+export async function measureDisk(folder: string): Promise<DiskUsage> {
+  const { bsize, bavail, blocks, ffree, files } = await statfs(folder);
+  // Network file systems without a limit report exbibytes.
+  const safe = (count: number): number => Math.min(Math.max(0, count), Number.MAX_SAFE_INTEGER);
+  return { freeBytes: safe(bavail * bsize), totalBytes: safe(blocks * bsize), freeInodes: safe(ffree), totalInodes: safe(files) };
+}

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { createSplitDnsHandler, DnsServer } from '@lictor/api/internal';
+import { createSplitDnsHandler, type DnsHandler, DnsServer } from '@lictor/api/internal';
 import { messageOf } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import type { DataplaneDeps } from './deps.ts';
@@ -33,10 +33,7 @@ function readNameservers(file: string): readonly string[] {
 }
 
 /** Asks the latest server, and after a failure the next one. A query that fails there too gets no answer, so its sender repeats it. */
-function askServers(
-  { clock, logger }: DataplaneDeps,
-  link: ServerLink,
-): (query: Buffer, transport: Transport) => Promise<Buffer | undefined> {
+function askServers({ clock, logger }: DataplaneDeps, link: ServerLink): DnsHandler {
   let pending = 0;
   const ask = async (server: ServerClient | undefined, query: Buffer, transport: Transport): Promise<Buffer | undefined> => {
     const protocol = transport === 'tcp' ? 'PROTOCOL_TCP' : 'PROTOCOL_UDP';

@@ -1,17 +1,20 @@
-import { type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
+// Agents ask each other for their vitals by a gossip query, which needs neither a leader nor a way to their HTTP ports.
+import { type Clock, messageOf, shareCalls, sleep } from '@lictor/base';
+import type { Agent } from '@lictor/client-agent/internal';
 import type { GossipPool, QueryResponse } from '@lictor/gossip';
 import { type AgentSurvey, type AgentVitals, agentVitals, isServerMember, schema, type SurveyAnswer } from '@lictor/protocol/internal';
-import type { Readings } from './vitals.ts';
+import type { CommonDeps } from '../deps.ts';
+import { maybeParseJson } from '../json.ts';
+import { createVitalsReader, type Readings, type VitalsDeps } from './vitals.ts';
 
-// Agents ask each other for their vitals by a gossip query, which needs neither a leader nor a way to their HTTP ports.
+/** This agent's part in the surveys of `lictor doctor`. */
+interface Surveys {
+  /** Asks all agents of the datacenter. Calls that overlap share one survey, so an agent has at most one under way. */
+  readonly survey: () => Promise<AgentSurvey>;
+  readonly stop: () => void;
+}
 
 export type SurveyPool = Pick<GossipPool, 'members' | 'query' | 'onQuery' | 'queryTimeoutMs'>;
-
-export interface SurveyDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 const QUERY_NAME = 'lictor-vitals';
 const MIN_TIMEOUT_MS = 2000;
@@ -24,8 +27,20 @@ const NAMES_PER_QUERY = 4;
 
 const isVitals = schema.guard(agentVitals);
 
+/** @param pool undefined for a development server without gossip, which has only itself to ask */
+export function startSurveys(agent: Agent, pool: SurveyPool | undefined, deps: CommonDeps & VitalsDeps): Surveys {
+  const read = createVitalsReader(agent, deps);
+  if (pool !== undefined) return { survey: shareCalls(() => surveyPool(pool, deps.clock)), stop: answerSurveys(pool, read, deps) };
+  const survey = async (): Promise<AgentSurvey> => {
+    const { nodeName: node, server: isServer } = agent.config();
+    const vitals = { ...(await read()), nowMs: deps.clock.now(), heldMs: 0 };
+    return { answers: [{ node, isServer, vitals, minOffsetMs: 0, maxOffsetMs: 0 }], earlier: [], silent: [], unknown: [] };
+  };
+  return { survey, stop: () => undefined };
+}
+
 /** Answers the surveys of all members, this one included. @returns the function that ends it */
-export function answerSurveys(pool: SurveyPool, read: () => Promise<Readings>, { clock, random, logger }: SurveyDeps): () => void {
+export function answerSurveys(pool: SurveyPool, read: () => Promise<Readings>, { clock, random, logger }: CommonDeps): () => void {
   const stopped = new AbortController();
   const answer = async (payload: Uint8Array): Promise<Uint8Array> => {
     const receivedMs = clock.monotonic();
@@ -72,23 +87,21 @@ export async function surveyPool(pool: SurveyPool, clock: Clock): Promise<AgentS
     else await pool.query({ ...request, nodes }, onResponse, { enough: nodes.length, onAck: (from) => acknowledged.add(from) });
   };
   // A member that has failed or left meanwhile has its own status, and owes no answer.
-  const listMute = (): string[] => [...listAlive().keys()].filter((name) => members.has(name) && !answers.has(name)).sort();
+  const listUnanswered = (): string[] => [...listAlive().keys()].filter((name) => members.has(name) && !answers.has(name)).sort();
 
   await ask(undefined, members.size < SPREAD_FROM_MEMBERS ? 0 : Math.min(MAX_SPREAD_MS, members.size));
-  const again = listMute().slice(0, MAX_ASKED_AGAIN);
+  const again = listUnanswered().slice(0, MAX_ASKED_AGAIN);
   const groups = Map.groupBy(again, (_name, at) => Math.floor(at / NAMES_PER_QUERY));
   await Promise.all(Array.from(groups.values(), (names) => ask(names, 0)));
 
-  const mute = Object.groupBy(listMute(), (name) => (acknowledged.has(name) ? 'earlier' : again.includes(name) ? 'silent' : 'unknown'));
+  const unanswered = Object.groupBy(listUnanswered(), (name) =>
+    acknowledged.has(name) ? 'earlier' : again.includes(name) ? 'silent' : 'unknown',
+  );
   const sorted = [...answers.values()].sort((one, other) => (one.node < other.node ? -1 : 1));
-  return { answers: sorted, earlier: [], silent: [], unknown: [], ...mute };
+  return { answers: sorted, earlier: [], silent: [], unknown: [], ...unanswered };
 }
 
 function parseVitals(payload: Uint8Array): AgentVitals | undefined {
-  try {
-    const vitals: unknown = JSON.parse(Buffer.from(payload).toString());
-    return isVitals(vitals) ? vitals : undefined;
-  } catch {
-    return undefined;
-  }
+  const vitals = maybeParseJson(Buffer.from(payload).toString());
+  return isVitals(vitals) ? vitals : undefined;
 }

@@ -1,15 +1,13 @@
-import { type Clock, joinHostPort, type Logger, type Metrics, type Random } from '@lictor/base';
+import { joinHostPort, type Metrics } from '@lictor/base';
 import { memberName, memberTags } from '@lictor/client-agent/internal';
 import type { GossipPoolConfig, RuntimeConfig } from '@lictor/config/internal';
 import { type Candidate, GossipPool, LAN_PROFILE, NodeTransport, type Transport, WAN_PROFILE } from '@lictor/gossip';
 import { compileRegex } from '@lictor/mesh/internal';
 import { API_VERSION } from '@lictor/protocol/internal';
+import type { CommonDeps } from '../deps.ts';
 import { loadPoolKeys } from './keyrings.ts';
 
-export interface PoolDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface PoolDeps extends CommonDeps {
   readonly metrics: Metrics;
   /** Wraps the transport, for tests that delay or drop messages. */
   readonly wrapTransport: (transport: Transport) => Transport;

@@ -1,25 +1,24 @@
-import { type Clock, type Logger, messageOf, type Random, shuffled } from '@lictor/base';
+import { lookup } from 'node:dns/promises';
+import { messageOf, shuffled } from '@lictor/base';
+import { enrollAddresses, type EnrollAddressesOptions } from '@lictor/client-agent/internal';
 import { hideDiscoverySecrets, isDiscoveryEntry, parseDiscoveryEntry } from '@lictor/config/internal';
+import type { CommonDeps } from '../deps.ts';
+
+export type ServerAddresses = Omit<EnrollAddressesOptions, 'resolve'>;
 
 /** An agent dials all its addresses at once, and a tag may match thousands of machines. */
 export const MAX_DISCOVERED = 64;
-
-export interface DiscoverDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 /**
  * Replaces each discovery entry (`provider=...`, `exec=...`) by the addresses that it stands for now, or by a random choice of them. An entry
  * that fails is logged and left out, so that the others still count.
  */
-export async function discoverAddresses(addresses: readonly string[], deps: DiscoverDeps, signal: AbortSignal): Promise<readonly string[]> {
+export async function discoverAddresses(addresses: readonly string[], deps: CommonDeps, signal: AbortSignal): Promise<readonly string[]> {
   const found = addresses.map(async (address) => (isDiscoveryEntry(address) ? discoverEntry(address, deps, signal) : [address]));
   return (await Promise.all(found)).flat();
 }
 
-async function discoverEntry(entry: string, { clock, random, logger }: DiscoverDeps, signal: AbortSignal): Promise<readonly string[]> {
+async function discoverEntry(entry: string, { clock, random, logger }: CommonDeps, signal: AbortSignal): Promise<readonly string[]> {
   const address = hideDiscoverySecrets(entry);
   try {
     const { discover } = await import('@lictor/cloud');
@@ -32,4 +31,13 @@ async function discoverEntry(entry: string, { clock, random, logger }: DiscoverD
     if (!signal.aborted) logger.error('Cannot discover address', { address, error: messageOf(error) });
     return [];
   }
+}
+
+/** Turns configured names and discovery entries into the `ip:port` of servers, for a client that knows none from gossip. */
+export async function resolveServers(configured: ServerAddresses, deps: CommonDeps, signal: AbortSignal): Promise<readonly string[]> {
+  return enrollAddresses({ ...configured, join: await discoverAddresses(configured.join, deps, signal), resolve: resolveHost });
+}
+
+async function resolveHost(host: string): Promise<readonly string[]> {
+  return (await lookup(host, { all: true })).map(({ address }) => address);
 }

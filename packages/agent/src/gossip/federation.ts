@@ -4,8 +4,9 @@ import { plainAddresses, type RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool, Transport } from '@lictor/gossip';
 import { LictorError, type Member } from '@lictor/protocol/internal';
 import type { FederatedServer, GatewayFederation, GossipMessage, SendGossip } from '@lictor/server/internal';
+import type { CommonDeps } from '../deps.ts';
 import { createPool, type PoolDeps } from './create-pool.ts';
-import { discoverAddresses, type DiscoverDeps } from './discover.ts';
+import { discoverAddresses } from './discover.ts';
 import { GatewayTransport } from './gateway-transport.ts';
 import { nodeOf } from './servers.ts';
 import { wanAddressOf } from './wan-flood.ts';
@@ -31,7 +32,7 @@ export class Federation implements GatewayFederation {
   readonly #config: RuntimeConfig;
   readonly #settings: FederationConfig;
   readonly #lan: GossipPool;
-  readonly #deps: DiscoverDeps;
+  readonly #deps: CommonDeps;
   /** The addresses of `primary_gateways`, with those that its discovery entries stood for at the last search. */
   #primaryGateways: readonly string[];
   #transport: GatewayTransport | undefined;

@@ -6,6 +6,7 @@ import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { decodeText, LictorError, Secret } from '@lictor/protocol/internal';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
+import { maybeParseJson } from '../json.ts';
 
 // This file loads and stores the encryption keys of the gossip pools, and lets operators change them.
 
@@ -89,12 +90,8 @@ export class KeyringFile {
 }
 
 function parse(text: string): readonly string[] | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) && value.length > 0 && value.every((key) => typeof key === 'string') ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = maybeParseJson(text);
+  return Array.isArray(value) && value.length > 0 && value.every((key) => typeof key === 'string') ? value : undefined;
 }
 
 function isMissing(thrown: unknown): boolean {
@@ -112,10 +109,6 @@ export function keyringsOf(lan: GossipPool, wan: GossipPool | undefined): Gossip
 
 function keyringOf({ keyring }: GossipPool): PoolKeyring {
   return {
-    perform: async (operation, key, relays) => {
-      if (operation === 'list') return keyring.list({ relays });
-      if (operation === 'install') return keyring.install(key, { relays });
-      return operation === 'use' ? keyring.use(key, { relays }) : keyring.remove(key, { relays });
-    },
+    perform: async (operation, key, relays) => (operation === 'list' ? keyring.list({ relays }) : keyring[operation](key, { relays })),
   };
 }

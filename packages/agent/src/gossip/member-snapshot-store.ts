@@ -1,23 +1,18 @@
 import { join } from 'node:path';
-import { type Backoff, backoffMs, type Clock, type Logger, type Random, shuffled, sleep } from '@lictor/base';
+import { type Backoff, backoffMs, shuffled, sleep } from '@lictor/base';
 import type { GossipPool, MembershipEvent } from '@lictor/gossip';
+import type { CommonDeps } from '../deps.ts';
 import { type KnownMembers, type MemberChange, MemberSnapshot } from './member-snapshot.ts';
-
-export interface MemberSnapshotStoreDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 /** Keeps a pool's members on disk, so that this agent rejoins the pool without `retry_join`. */
 export class MemberSnapshotStore {
   readonly #pool: GossipPool;
-  readonly #deps: MemberSnapshotStoreDeps;
+  readonly #deps: CommonDeps;
   readonly #snapshot: MemberSnapshot;
   readonly #before: MemberSnapshot['known'];
   readonly #unsubscribe: () => void;
 
-  constructor(pool: GossipPool, dataDir: string, wan: boolean, deps: MemberSnapshotStoreDeps) {
+  constructor(pool: GossipPool, dataDir: string, wan: boolean, deps: CommonDeps) {
     this.#pool = pool;
     this.#deps = deps;
     this.#snapshot = new MemberSnapshot(join(dataDir, 'serf', wan ? 'remote.snapshot' : 'local.snapshot'), deps);
@@ -58,10 +53,7 @@ const AT_ONCE = 8;
 /** The first pause equals the default `retry_interval`. Pauses then double, because the previous members may be gone for good. */
 const RETRY: Backoff = { firstMs: 30_000, maxMs: 300_000 };
 
-export interface RejoinDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface RejoinDeps extends CommonDeps {
   readonly pool: Pick<GossipPool, 'members' | 'join'>;
 }
 

@@ -2,6 +2,7 @@ import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } f
 import { dirname } from 'node:path';
 import { type Clock, isObject, type Logger, type Timer } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
+import { maybeParseJson } from '../json.ts';
 
 // This file stores the members of a gossip pool for the agent's next start.
 
@@ -165,12 +166,7 @@ function parseChanges(text: string): MemberChange[] {
 }
 
 function parseChange(line: string): MemberChange | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+  const value = maybeParseJson(line);
   if (!isObject(value)) return undefined;
   const { type, name, address } = value;
   if (type === 'left') return { type };

@@ -23,7 +23,6 @@ export interface FloodDeps {
  */
 export function floodJoin({ clock, logger, lan, wan, config }: FloodDeps): () => void {
   let timer: Timer | undefined;
-  let isStopped = false;
   const trying = new Set<string>();
   const join = async (address: string): Promise<void> => {
     if (trying.has(address)) return;
@@ -40,14 +39,12 @@ export function floodJoin({ clock, logger, lan, wan, config }: FloodDeps): () =>
     }
   };
   const tick = (): void => {
-    if (isStopped) return;
     timer = clock.setTimer(FLOOD_EVERY_MS, tick);
     flood();
   };
   const unsubscribe = lan.onChange(flood);
   tick();
   return () => {
-    isStopped = true;
     timer?.cancel();
     unsubscribe();
   };

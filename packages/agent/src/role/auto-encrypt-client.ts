@@ -7,7 +7,7 @@ import { createEnrolledCalls, type EnrolledCalls } from '@lictor/server/agent-rp
 import { serverSourceOf } from '../gossip/servers.ts';
 import type { RoleDeps } from './role.ts';
 import { rpcTlsOf } from './rpc-tls.ts';
-import { resolveServers, type ServerAddresses } from './server-addresses.ts';
+import { resolveServers, type ServerAddresses } from '../gossip/discover.ts';
 
 type Enroll = AutoEncryptDeps['enroll'];
 

@@ -1,7 +1,10 @@
 import type { RuntimeConfig } from '@lictor/config/internal';
-import { type CaProviderFactory, pluginCaProvider, VAULT_PROVIDER, vaultCaProvider } from '@lictor/pki/internal';
-import { awsPcaProvider } from './aws-pca.ts';
+import { type CaProviderFactory, lazyCaProvider, pluginCaProvider, VAULT_PROVIDER, vaultCaProvider } from '@lictor/pki/internal';
+import type { CommonDeps } from '../deps.ts';
 import type { RoleDeps } from './role.ts';
+
+/** A call may wait two minutes for a new CA, and then 45 seconds for its certificate. */
+const AWS_PCA_CALL_TIMEOUT_MS = 180_000;
 
 export type CaProviderSettings = Pick<RuntimeConfig['connect'], 'caConfig' | 'caPlugins' | 'caCredentialDirs'>;
 export type CaProviderDeps = Pick<RoleDeps, 'clock' | 'random' | 'logger' | 'caProviders'>;
@@ -30,4 +33,13 @@ function bundledProviders(settings: CaProviderSettings, deps: CaProviderDeps): R
     [VAULT_PROVIDER, vault],
     ['aws-pca', awsPcaProvider(deps)],
   ]);
+}
+
+/** The provider for AWS Private CA. Its configuration has no secrets, because credentials come from the environment. */
+function awsPcaProvider({ clock, random, logger }: CommonDeps): CaProviderFactory {
+  return lazyCaProvider({
+    secretConfigKeys: [],
+    callTimeoutMs: AWS_PCA_CALL_TIMEOUT_MS,
+    load: async () => (await import('@lictor/cloud')).createAwsPcaProvider({ clock, random, logger: logger.named('connect.ca.aws') }),
+  });
 }

@@ -1,5 +1,5 @@
 import type { AgentStats, HttpsIdentity, SniService } from '@lictor/api/internal';
-import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import type { Metrics } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import type { CaProviderFactory } from '@lictor/pki/internal';
@@ -13,16 +13,14 @@ import type {
   ServerConfig,
   ServerConfigOverrides,
 } from '@lictor/server/internal';
+import type { CommonDeps } from '../deps.ts';
 import type { StoredSettings } from '../settings/resolve-config.ts';
 import type { SystemAdapters } from '../system-adapters.ts';
 
 /** How fast servers find each other and elect a leader. */
 export type ServerTiming = Pick<ServerConfig, 'raftTiming'> & Pick<ServerConfigOverrides, 'serverHeartbeatIntervalMs' | 'greetEveryMs'>;
 
-export interface RoleDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface RoleDeps extends CommonDeps {
   readonly metrics: Metrics;
   /** Undefined for a development server without gossip. */
   readonly lan: GossipPool | undefined;

@@ -2,6 +2,8 @@ import { createSniService, type GrpcCall, type SniService } from '@lictor/api/in
 import { silentMetrics } from '@lictor/base';
 import { fireInPool } from '@lictor/client-agent/internal';
 import type { RuntimeConfig } from '@lictor/config/internal';
+import type { GossipPool } from '@lictor/gossip';
+import { type AutoConfigReply, formatDuration, isServerMember } from '@lictor/protocol/internal';
 import {
   countProxies,
   createServer,
@@ -10,10 +12,9 @@ import {
   PEERING_GRPC,
   type PeeringPort,
 } from '@lictor/server/internal';
-import { measureDisk } from '../doctor/disk-usage.ts';
+import { measureDisk } from '../system-adapters.ts';
 import { candidatesOf } from '../gossip/servers.ts';
-import { snapshotPlanOf } from '../snapshots/plan.ts';
-import { clientSettingsOf } from './auto-config/client-settings.ts';
+import { snapshotPlanOf } from './snapshot-plan.ts';
 import { createCaProviders } from './ca-providers.ts';
 import { systemMemoryGauge } from './memory-gauge.ts';
 import type { NodeRole, RoleDeps } from './role.ts';
@@ -52,14 +53,14 @@ export function createServerRole(
     leader: server.consensus,
     countProxies: () => countProxies(server.store.plainReader()),
     failed: failed.promise,
-    vitals: () => server.vitals?.(),
+    vitals: () => server.vitals(),
     start: () => server.start(),
     leave: () => server.leave(),
     stop: () => server.stop(),
     reload: (next, material) => {
       server.reloadTls(material);
       server.setSnapshotLimits(next.serverSettings);
-      server.setRequestLimits?.(next.serverSettings.requestLimits);
+      server.setRequestLimits(next.serverSettings.requestLimits);
     },
     onServersFound: (listener) => server.consensus.onLeaderChange(listener),
     stats: () => serverStats(config, server, countDatacenters(datacenters)),
@@ -93,4 +94,26 @@ function createPeeringService(port: PeeringPort, config: RuntimeConfig, { clock,
 
 async function* messagesOf(call: GrpcCall): AsyncGenerator<Uint8Array> {
   for (let message = await call.read(); message !== undefined; message = await call.read()) yield message;
+}
+
+/** The options that a server hands to client agents. Those of gossip come from the pool, whose servers and keys change while it runs. */
+function clientSettingsOf(config: RuntimeConfig, lan: GossipPool): Pick<AutoConfigReply, 'Settings' | 'Secrets'> {
+  const { gossip, aclOptions } = config;
+  const servers = lan.members().filter((member) => isServerMember(member) && member.status !== 'left');
+  const [key] = lan.keyring.own();
+  return {
+    Settings: {
+      primary_datacenter: config.primaryDatacenter,
+      retry_join: servers.map((member) => member.address).toSorted(),
+      encrypt_verify_incoming: gossip.verifyIncoming,
+      encrypt_verify_outgoing: gossip.verifyOutgoing,
+      'acl.enabled': config.aclEnabled,
+      'acl.default_policy': config.aclDefaultPolicy,
+      'acl.down_policy': aclOptions.downPolicy,
+      'acl.token_ttl': formatDuration(aclOptions.tokenTtlMs),
+      'acl.enable_key_list_policy': aclOptions.hasKeyListPolicy,
+      'tls.internal_rpc.verify_server_hostname': config.internalRpcTls.verifyServerHostname,
+    },
+    Secrets: key === undefined ? {} : { encrypt: key.reveal() },
+  };
 }

@@ -1,8 +1,8 @@
-import { type Backoff, backoffMs, type Clock, type Logger, messageOf, type Random, sleep } from '@lictor/base';
+import { type Backoff, backoffMs, type Clock, messageOf, sleep } from '@lictor/base';
 import type { FetchedLayer, RuntimeConfig } from '@lictor/config/internal';
-import { InputError, formatDuration, LictorError } from '@lictor/protocol/internal';
-import { SettingsFile } from './settings-file.ts';
-import type { FetchedSettings, SettingsSource } from './source.ts';
+import { formatDuration, InputError, LictorError } from '@lictor/protocol/internal';
+import type { CommonDeps } from '../deps.ts';
+import { type FetchedSettings, SettingsFile, type SettingsSource } from './source.ts';
 
 const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const ATTEMPT_TIMEOUT_MS = 30_000;
@@ -37,18 +37,12 @@ interface Merged {
   readonly config: RuntimeConfig;
 }
 
-interface ResolveDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
-
 /**
  * Completes the configuration with the settings of a source. The source is asked until it gives usable settings. Those are stored, so
  * later starts do not depend on the source.
  * @throws LictorError `cancelled` when the signal aborts first
  */
-export async function resolveConfig(inputs: ConfigInputs, deps: ResolveDeps): Promise<ResolvedConfig> {
+export async function resolveConfig(inputs: ConfigInputs, deps: CommonDeps): Promise<ResolvedConfig> {
   const { config: own, loadConfig, settingsSource: source, signal } = inputs;
   const { logger } = deps;
   if (source === undefined) return { config: own, loadConfig };
@@ -80,7 +74,7 @@ export async function resolveConfig(inputs: ConfigInputs, deps: ResolveDeps): Pr
   return { config: current.config, loadConfig: () => loadConfig(current.layer), storedSettings: { get: () => current.settings, replace } };
 }
 
-async function retry<T>(attempt: () => Promise<T>, { clock, random, logger }: ResolveDeps, signal: AbortSignal | undefined): Promise<T> {
+async function retry<T>(attempt: () => Promise<T>, { clock, random, logger }: CommonDeps, signal: AbortSignal | undefined): Promise<T> {
   const isCancelled = (): boolean => signal?.aborted === true;
   for (let failures = 1; !isCancelled(); failures++) {
     try {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { isObject, type Logger } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
+import { maybeParseJson } from '../json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -46,12 +47,8 @@ export class VersionedFile<Content> {
   }
 }
 
-/** Returns an empty object for any text that is no JSON object. The parser's error is dropped, because it would quote the secrets. */
+/** Returns an empty object for any text that is no JSON object. */
 function parseObject(text: string): Fields {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value = maybeParseJson(text);
+  return isObject(value) ? value : {};
 }

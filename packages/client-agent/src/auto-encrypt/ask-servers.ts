@@ -8,7 +8,7 @@ const TIMEOUT_MS = 10_000;
 const METHODS = { 'auto-encrypt': 'AutoEncrypt.Sign', 'auto-config': 'AutoConfig.InitialConfiguration' } as const;
 export type EnrollmentKind = keyof typeof METHODS;
 
-export interface ServerQuestion<Answer> {
+export interface EnrollmentRequest<Answer> {
   readonly kind: EnrollmentKind;
   readonly addresses: readonly string[];
   readonly ask: (address: string, signal: AbortSignal) => Promise<Answer>;
@@ -16,7 +16,7 @@ export interface ServerQuestion<Answer> {
 
 /** Asks the servers in turn, and returns the first answer. Each failure is logged. @throws LictorError `unavailable` */
 export async function askServers<Answer>(
-  { kind, addresses, ask }: ServerQuestion<Answer>,
+  { kind, addresses, ask }: EnrollmentRequest<Answer>,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   signal: AbortSignal,
 ): Promise<Answer> {

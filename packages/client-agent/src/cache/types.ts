@@ -1,4 +1,5 @@
 import type { CacheOptions, CacheType } from '@lictor/api/internal';
+import { memoised } from '@lictor/base';
 import type { Authorizer } from '@lictor/mesh/internal';
 import type { ReadMethod } from '@lictor/protocol/internal';
 
@@ -35,16 +36,13 @@ export function entryKey(type: CacheType, requestJson: string, options: Pick<Cac
   return [type, datacenter.length, datacenter, token.length, token, requestJson].join('|');
 }
 
-const permissionsKeys = new WeakMap<Authorizer, string>();
 let permissionsCount = 0;
+const keyOfAuthorizer = memoised((_authorizer: Authorizer) => `${++permissionsCount}|`);
 
 /**
  * Returns the part of an entry's key that identifies the token's permissions. A simple type has no blocking query that would notice when
  * they change, so each version of the permissions gets its own entry.
  */
 export function permissionsKey(type: ReadMethod, authorizer: Authorizer | undefined): string {
-  if (authorizer === undefined || isBackgroundType(type)) return '';
-  let key = permissionsKeys.get(authorizer);
-  if (key === undefined) permissionsKeys.set(authorizer, (key = `${++permissionsCount}|`));
-  return key;
+  return authorizer === undefined || isBackgroundType(type) ? '' : keyOfAuthorizer(authorizer);
 }

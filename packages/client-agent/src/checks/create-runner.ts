@@ -7,14 +7,14 @@ import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts'
 import type { CheckTls } from './check-tls.ts';
 import { createExposableProbe } from './exposure.ts';
 import { PeriodicCheck } from './periodic.ts';
-import { createDockerProbe } from './probes/docker.ts';
-import { parseEngineAddress } from './probes/engine-address.ts';
+import type { ProbeContext } from './probes/context.ts';
+import { createTcpProbe } from './probes/dial.ts';
+import { createDockerProbe, parseEngineAddress } from './probes/docker.ts';
 import { createGrpcProbe } from './probes/grpc.ts';
 import { createH2PingProbe } from './probes/h2ping.ts';
 import { createHttpProbe } from './probes/http.ts';
 import { createOsServiceProbe } from './probes/os-service.ts';
 import { createScriptProbe } from './probes/script.ts';
-import { createTcpProbe } from './probes/tcp.ts';
 import { createUdpProbe } from './probes/udp.ts';
 import type { CheckRunner, Probe, Publish } from './runner.ts';
 import { TtlCheck } from './ttl.ts';
@@ -32,6 +32,17 @@ export interface RunnerDeps {
 /** The address of the container engine, from the same variable as the engine's own tools. */
 const engineHost = (): string => process.env['DOCKER_HOST'] ?? '';
 
+const PROBES: Partial<Record<ReturnType<typeof checkType>, (context: ProbeContext) => Probe>> = {
+  http: createHttpProbe,
+  tcp: createTcpProbe,
+  udp: createUdpProbe,
+  grpc: createGrpcProbe,
+  h2ping: createH2PingProbe,
+  script: createScriptProbe,
+  docker: (context) => createDockerProbe(context, engineHost()),
+  os_service: createOsServiceProbe,
+};
+
 /** The source of a registration, which decides whether it may run scripts. */
 type CheckSource = 'api' | 'config';
 
@@ -42,25 +53,16 @@ type CheckSource = 'api' | 'config';
 export function checkRunnable(definition: CheckDefinition, source: CheckSource, config: RuntimeConfig): void {
   const refuse = (message: string): LictorError => new LictorError('rejected', message);
   const type = checkType(definition);
-  switch (type) {
-    case 'session':
-      throw refuse('Session checks are registered through the catalog, not through an agent');
-    case 'script':
-    case 'docker':
-      if (source === 'config' && !config.enableLocalScriptChecks) {
-        throw refuse(
-          "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true",
-        );
-      }
-      if (source === 'api' && !config.enableScriptChecks) {
-        throw refuse("Scripts are disabled on this agent from remote calls; to enable, configure 'enable_script_checks' to true");
-      }
-      if (type === 'docker') requireEngine();
-      return;
-    case '':
-      throw refuse('Check type is not valid');
-    default:
+  if (type === '') throw refuse('Check type is not valid');
+  if (type === 'session') throw refuse('Session checks are registered through the catalog, not through an agent');
+  if (type !== 'script' && type !== 'docker') return;
+  if (source === 'config' && !config.enableLocalScriptChecks) {
+    throw refuse("Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true");
   }
+  if (source === 'api' && !config.enableScriptChecks) {
+    throw refuse("Scripts are disabled on this agent from remote calls; to enable, configure 'enable_script_checks' to true");
+  }
+  if (type === 'docker') requireEngine();
 }
 
 /** Checks the engine's address only; the check itself reports an engine that does not answer. @throws LictorError `rejected` */
@@ -114,24 +116,7 @@ export function createRunner(
 function createProbe(definition: CheckDefinition, outputMaxBytes: number, deps: RunnerDeps): Probe {
   const { clock, logger, tls } = deps;
   const context = { definition, outputMaxBytes, refuseLinkLocal: deps.config().checkRefuseLinkLocal, clock, logger, tls };
-  switch (checkType(definition)) {
-    case 'http':
-      return createHttpProbe(context);
-    case 'tcp':
-      return createTcpProbe(context);
-    case 'udp':
-      return createUdpProbe(context);
-    case 'grpc':
-      return createGrpcProbe(context);
-    case 'h2ping':
-      return createH2PingProbe(context);
-    case 'script':
-      return createScriptProbe(context);
-    case 'docker':
-      return createDockerProbe(context, engineHost());
-    case 'os_service':
-      return createOsServiceProbe(context);
-    default:
-      throw new LictorError('internal', 'check type has no probe');
-  }
+  const create = PROBES[checkType(definition)];
+  if (create === undefined) throw new LictorError('internal', 'check type has no probe');
+  return create(context);
 }

@@ -1,5 +1,5 @@
 import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api/internal';
-import { doneWithin, type Logger } from '@lictor/base';
+import { doneWithin } from '@lictor/base';
 import { isValidCheckStatus, validateCheck } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
@@ -24,7 +24,6 @@ export interface CheckManagerDeps extends RunnerDeps {
   readonly state: LocalState;
   readonly tokens: Pick<AgentTokenStore, 'forRegistration'>;
   readonly store: LocalStore;
-  readonly logger: Logger;
 }
 
 const START_PROBES_MS = 2_000;
@@ -60,8 +59,7 @@ export class CheckManager implements LocalChecks {
     if (definition.Status !== '' && !isValidCheckStatus(definition.Status)) throw invalid('Bad check status');
     const problem = validateCheck(definition);
     if (problem !== undefined) throw invalid(`Invalid check: ${problem}`);
-    const given = definition.CheckID === '' ? definition.ID : definition.CheckID;
-    const checkId = given === '' ? name : given;
+    const checkId = definition.CheckID || definition.ID || name;
     const service = this.#deps.state.liveServices.get(definition.ServiceID);
     if (definition.ServiceID !== '' && service === undefined) {
       throw new LictorError('not-found', `ServiceID ${JSON.stringify(definition.ServiceID)} does not exist`);
@@ -72,12 +70,7 @@ export class CheckManager implements LocalChecks {
   }
 
   async deregister(checkId: string): Promise<void> {
-    if (!this.#deps.state.liveChecks.has(checkId)) {
-      throw new LictorError(
-        'not-found',
-        `Unknown check ID ${JSON.stringify(checkId)}. Ensure that the check ID is passed, not the check name.`,
-      );
-    }
+    if (!this.#deps.state.liveChecks.has(checkId)) throw unknownCheck(checkId);
     this.drop(checkId);
     await this.#deps.store.settled();
   }
@@ -85,12 +78,7 @@ export class CheckManager implements LocalChecks {
   updateTtl(checkId: string, status: CheckUpdateStatus, output: string): void {
     const { state, store, clock } = this.#deps;
     const record = state.checks.get(checkId);
-    if (record === undefined || record.isDeleted) {
-      throw new LictorError(
-        'not-found',
-        `Unknown check ID ${JSON.stringify(checkId)}. Ensure that the check ID is passed, not the check name.`,
-      );
-    }
+    if (record === undefined || record.isDeleted) throw unknownCheck(checkId);
     const runner = this.#runners.get(checkId);
     if (!(runner instanceof TtlCheck)) {
       throw new LictorError('rejected', `CheckID ${JSON.stringify(checkId)} does not have associated TTL`);
@@ -205,4 +193,9 @@ export class CheckManager implements LocalChecks {
 
 function invalid(message: string): LictorError {
   return new LictorError('invalid-argument', message);
+}
+
+function unknownCheck(checkId: string): LictorError {
+  const text = `Unknown check ID ${JSON.stringify(checkId)}. Ensure that the check ID is passed, not the check name.`;
+  return new LictorError('not-found', text);
 }

@@ -20,3 +20,9 @@ export interface CheckRunner {
 
 /** Receives the results of a runner. */
 export type Publish = (status: CheckUpdateStatus, output: string) => void;
+
+/** Exit code 0 is passing, 1 warning, anything else critical; null means that the process was killed. */
+export function byExitCode(exitCode: number | null, output: string): ProbeResult {
+  if (exitCode === 0) return { status: 'passing', output };
+  return { status: exitCode === 1 ? 'warning' : 'critical', output };
+}

@@ -8,8 +8,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { serviceOf } from '../local/testing/harness.ts';
 import { testPool } from '../testing/pool.ts';
-import { decodeEvent, encodeEvent } from './event-codec.ts';
-import { AgentUserEvents, fireInPool } from './events.ts';
+import { AgentUserEvents, decodeEvent, encodeEvent, fireInPool } from './events.ts';
 
 function setUp() {
   const clock = new FakeClock();

@@ -9,7 +9,7 @@ const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000, jitter: 0.5 };
 /** The pause between leaves that are due as soon as they arrive, because this clock and the signer's disagree. */
 const REPEAT: Backoff = { firstMs: 5_000, maxMs: 300_000 };
 
-export interface LeafLife {
+export interface LeafValidity {
   /** The start of validity in wall-clock time, ms. */
   readonly validFromMs: number;
   readonly validUntilMs: number;
@@ -26,8 +26,8 @@ export interface LeafLife {
  */
 export type LeafState =
   | { readonly kind: 'none'; readonly retryAtMs: number }
-  | { readonly kind: 'signing'; readonly life: LeafLife | undefined }
-  | { readonly kind: 'valid'; readonly life: LeafLife; readonly renewAtMs: number };
+  | { readonly kind: 'signing'; readonly life: LeafValidity | undefined }
+  | { readonly kind: 'valid'; readonly life: LeafValidity; readonly renewAtMs: number };
 
 export class LeafMachine {
   readonly #random: Random;
@@ -72,7 +72,7 @@ export class LeafMachine {
     return true;
   }
 
-  signed(life: LeafLife): void {
+  signed(life: LeafValidity): void {
     this.#failures = 0;
     if (this.#state.kind === 'signing' && this.#state.life !== undefined) this.#renewals += 1;
     const share = RENEW_FROM + this.#random.float() * (RENEW_TO - RENEW_FROM);
@@ -98,7 +98,7 @@ export class LeafMachine {
   }
 }
 
-function timeAt(share: number, { validFromMs, validUntilMs }: LeafLife): number {
+function timeAt(share: number, { validFromMs, validUntilMs }: LeafValidity): number {
   return validFromMs + share * (validUntilMs - validFromMs);
 }
 

@@ -1,3 +1,4 @@
+import type { LeafRequest } from '@lictor/api/internal';
 import { atMostAtATime, type InTurn } from '@lictor/base';
 import { createCsr, DEFAULT_PARTITION, generatePrivateKey, type SpiffeId, SpiffeIdError } from '@lictor/pki/internal';
 import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
@@ -8,10 +9,7 @@ import { type CaRoots, DEFAULT_NAMESPACE, type IssuedCert, LictorError, type Sec
  */
 const MAX_RUNNING = 8;
 
-export interface IssueRequest {
-  readonly service: string;
-  readonly isMeshGateway?: boolean;
-  readonly dnsNames?: readonly string[];
+export interface IssueRequest extends LeafRequest {
   readonly datacenter: string;
   readonly token: Secret;
   readonly roots: CaRoots;

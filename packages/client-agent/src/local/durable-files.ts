@@ -5,11 +5,8 @@ import { dirname } from 'node:path';
 /** The number of concurrent writes. */
 const CONCURRENCY = 16;
 
-interface Batch {
+interface Batch extends PromiseWithResolvers<void> {
   readonly files: Map<string, string | null>;
-  readonly done: Promise<void>;
-  resolve(): void;
-  reject(error: unknown): void;
 }
 
 /**
@@ -39,15 +36,15 @@ export class DurableFiles {
 
   /** Resolves when all changes so far are on disk. @throws the error of a failed write; others of its batch may be on disk */
   settled(): Promise<void> {
-    return (this.#waiting ?? this.#running)?.done ?? Promise.resolve();
+    return (this.#waiting ?? this.#running)?.promise ?? Promise.resolve();
   }
 
   #queue(): Batch {
     if (this.#waiting === undefined) {
-      const batch = createBatch();
+      const batch: Batch = { files: new Map(), ...Promise.withResolvers<void>() };
       this.#waiting = batch;
       // A failed batch without a waiting caller must not be an unhandled rejection.
-      batch.done.catch(() => undefined);
+      batch.promise.catch(() => undefined);
       // The batch starts in a microtask, so that it contains all files of a registration.
       if (this.#running === undefined) queueMicrotask(() => this.#next());
     }
@@ -59,22 +56,9 @@ export class DurableFiles {
     this.#waiting = undefined;
     this.#running = batch;
     if (batch === undefined) return;
-    void writeAll(batch.files).then(
-      () => {
-        this.#next();
-        batch.resolve();
-      },
-      (error: unknown) => {
-        this.#next();
-        batch.reject(error);
-      },
-    );
+    const written = writeAll(batch.files).finally(() => this.#next());
+    void written.then(batch.resolve, batch.reject);
   }
-}
-
-function createBatch(): Batch {
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  return { files: new Map(), done: promise, resolve, reject };
 }
 
 async function writeAll(files: ReadonlyMap<string, string | null>): Promise<void> {
@@ -108,11 +92,6 @@ async function replace(file: string, text: string): Promise<void> {
 
 async function syncFolder(folder: string): Promise<void> {
   // Some platforms cannot open folders; the rename is atomic there too.
-  const handle = await open(folder, 'r').catch(() => undefined);
-  if (handle === undefined) return;
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(folder, 'r').catch(() => undefined);
+  await handle?.sync();
 }

@@ -5,7 +5,7 @@ import type { Member, MemberStatus } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../testing/pool.ts';
 import { NO_JITTER } from '../testing/random.ts';
-import { findServers } from './find-servers.ts';
+import { findServers } from './retry-join.ts';
 
 class World {
   readonly clock = new FakeClock();

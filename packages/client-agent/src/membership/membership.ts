@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import type { AgentMember, AgentPool, AgentPools, Membership, PoolCoordinate, PoolMember } from '@lictor/api/internal';
-import { type Clock, joinHostPort, type Logger, parseHostPortOr } from '@lictor/base';
+import { type Clock, type HostPort, joinHostPort, type Logger, parseHostPortOr } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { type Coordinate, LictorError } from '@lictor/protocol/internal';
 import { dialErrorText, timeoutText } from '../checks/probes/go-errors.ts';
@@ -13,7 +13,7 @@ const PROTOCOLS = { ProtocolMin: 1, ProtocolMax: 5, ProtocolCur: 2, DelegateMin:
 /** The coordinate of a node without measurements, as in Serf's Vivaldi configuration. */
 const ORIGIN: Coordinate = { Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.000_01 };
 /** Serf's counters of an agent that has sent no messages. */
-const LONE_STATS = { event_time: 1, member_time: 1, query_time: 1 };
+const STANDALONE_STATS = { event_time: 1, member_time: 1, query_time: 1 };
 const COUNTERS = ['coordinate_resets', 'encrypted', 'event_queue', 'health_score', 'intent_queue', 'query_queue'] as const;
 
 export interface MembershipDeps {
@@ -54,7 +54,7 @@ export class AgentMembership implements Membership {
     const members = this.members(wan);
     const count = (status: AgentMember['Status']): number => members.filter(({ Status }) => Status === status).length;
     const none = Object.fromEntries(COUNTERS.map((name) => [name, 0]));
-    const counters = this.#pool(wan)?.stats() ?? LONE_STATS;
+    const counters = this.#pool(wan)?.stats() ?? STANDALONE_STATS;
     return { ...none, ...counters, members: members.length, failed: count(STATUSES.failed), left: count(STATUSES.left) };
   }
 
@@ -113,7 +113,7 @@ export class AgentMembership implements Membership {
   }
 
   /** Joins a member. @returns the reason for a failure */
-  async #tryJoin(where: string, target: Target, pool: AgentPool | undefined): Promise<string | undefined> {
+  async #tryJoin(where: string, target: HostPort, pool: AgentPool | undefined): Promise<string | undefined> {
     if (pool === undefined) return (await this.#dial(target)) ?? 'it answers, but this agent runs by itself and cannot join others';
     const { joined, failures } = await pool.join([where]);
     if (joined > 0) return undefined;
@@ -121,7 +121,7 @@ export class AgentMembership implements Membership {
     return (await this.#dial(target)) ?? failures[0]?.error.message ?? 'no member answered';
   }
 
-  #dial(target: Target): Promise<string | undefined> {
+  #dial(target: HostPort): Promise<string | undefined> {
     const where = joinHostPort(target.host, target.port);
     return new Promise((resolve) => {
       const socket = connect(target);
@@ -135,11 +135,6 @@ export class AgentMembership implements Membership {
       socket.once('connect', () => finish(undefined));
     });
   }
-}
-
-interface Target {
-  readonly host: string;
-  readonly port: number;
 }
 
 /** Turns a coordinate of gossip into that of the API. */

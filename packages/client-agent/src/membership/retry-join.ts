@@ -1,8 +1,18 @@
 import type { AgentPool } from '@lictor/api/internal';
-import { backoffMs, type Clock, type Logger, type Random, sleep } from '@lictor/base';
+import { backoffMs, type Clock, joinHostPort, type Logger, parseHostPortOr, type Random, sleep, type Timer } from '@lictor/base';
 import { systemRandom } from '@lictor/base/system';
 import { type JoinConfig, plainAddresses } from '@lictor/config/internal';
-import { joinTargets, type JoinTargetsDeps } from './join-targets.ts';
+import { isServerMember } from '@lictor/protocol/internal';
+
+export interface JoinTargetsDeps {
+  /** The port of addresses without one. */
+  readonly defaultPort: number;
+  /**
+   * Replaces discovery entries such as `provider=aws ...` by the addresses that they stand for now, and never rejects. Default: such entries
+   * are ignored.
+   */
+  readonly discover?: (addresses: readonly string[]) => Promise<readonly string[]>;
+}
 
 export interface RetryJoinDeps extends JoinTargetsDeps {
   readonly clock: Clock;
@@ -10,6 +20,14 @@ export interface RetryJoinDeps extends JoinTargetsDeps {
   readonly random?: Random;
   readonly logger: Logger;
   readonly pool: Pick<AgentPool, 'join'>;
+}
+
+interface FindServersDeps extends RetryJoinDeps {
+  readonly pool: Pick<AgentPool, 'members' | 'onChange' | 'join'>;
+  /** The configured members' addresses, `host[:port]`. */
+  readonly addresses: readonly string[];
+  /** The longest pause between two attempts, ms. */
+  readonly intervalMs: number;
 }
 
 /** The first pause, which doubles up to the interval: agents that start together find no member at first. */
@@ -46,4 +64,50 @@ export async function retryJoin({ addresses, intervalMs, max }: JoinConfig, deps
     await sleep(clock, delayMs, signal).catch(() => undefined);
   }
   return true;
+}
+
+/** Returns the distinct `host:port` of the configured members, for one attempt to join them. */
+export async function joinTargets(addresses: readonly string[], { defaultPort, discover }: JoinTargetsDeps): Promise<readonly string[]> {
+  const found = (await discover?.(addresses)) ?? plainAddresses(addresses);
+  const targets = found.map((address) => parseHostPortOr(address, defaultPort)).map(({ host, port }) => joinHostPort(host, port));
+  return [...new Set(targets)];
+}
+
+/**
+ * Looks for servers when a client agent knows none that is alive: at the configured addresses, and at the last known addresses of servers.
+ * Gossip itself rarely tries failed members.
+ * @returns a function that stops the search
+ */
+export function findServers(deps: FindServersDeps): () => void {
+  const { clock, random = systemRandom, logger, pool, addresses, intervalMs } = deps;
+  const backoff = { firstMs: FIRST_RETRY_MS, maxMs: intervalMs };
+  let timer: Timer | undefined;
+  let attempts = 0;
+  let isStopped = false;
+  const search = async (): Promise<void> => {
+    attempts += 1;
+    const named = await joinTargets(addresses, deps);
+    if (isStopped) return;
+    const servers = pool.members().filter(isServerMember);
+    const targets = new Set([...named, ...servers.map(({ address }) => address)]);
+    logger.info('no server is alive; looking for one', { attempt: attempts });
+    if (targets.size > 0) await pool.join([...targets]).catch((error: unknown) => logger.warn('no server was found', { error }));
+    timer = undefined;
+    scheduleSearch();
+  };
+  const scheduleSearch = (): void => {
+    if (isStopped) return;
+    if (pool.members().some((member) => isServerMember(member) && member.status === 'alive')) {
+      timer?.cancel();
+      timer = undefined;
+      attempts = 0;
+    } else timer ??= clock.setTimer(backoffMs(backoff, attempts + 1, random), () => void search());
+  };
+  const unsubscribe = pool.onChange(scheduleSearch);
+  scheduleSearch();
+  return () => {
+    isStopped = true;
+    timer?.cancel();
+    unsubscribe();
+  };
 }

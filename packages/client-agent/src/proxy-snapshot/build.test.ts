@@ -6,8 +6,7 @@ import { decode, LictorError, NO_TOKEN, type NodeService, nodeService, type Prox
 import { describe, expect, it } from 'vitest';
 import type { WatchedRead } from '../cache/index.ts';
 import { buildSnapshot } from './build.ts';
-import { PENDING, type ReadResult } from './read-result.ts';
-import type { Outcome } from './reads.ts';
+import { type Outcome, PENDING, type ReadResult } from './reads.ts';
 
 interface Request {
   readonly service?: string;

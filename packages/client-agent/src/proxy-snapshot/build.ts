@@ -1,14 +1,31 @@
 import { sameValue, type Steps } from '@lictor/base';
 import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
-import { type ExposePath, type NodeService, type ProxySnapshot, type UpstreamSnapshot, WILDCARD } from '@lictor/protocol/internal';
+import {
+  type DeniedSnapshot,
+  type ExposePath,
+  foldName,
+  type NodeService,
+  type ProxySnapshot,
+  type UpstreamSnapshot,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
-import { readDenied } from './denied.ts';
 import { localityOf } from './endpoints.ts';
 import { gatewayAddresses, type GatewayPart, readGateway } from './gateway.ts';
 import { type CompletedProxy, readImpliedUpstreams } from './implied-upstreams.ts';
 import { readInbound } from './inbound.ts';
-import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
-import { isSet, readEntry, readyOrThrow, type SnapshotReads } from './reads.ts';
+import {
+  allReady,
+  isSet,
+  mapReady,
+  PENDING,
+  readEntry,
+  type ReadResult,
+  ready,
+  readyOrThrow,
+  type SnapshotReads,
+  valueOr,
+} from './reads.ts';
 import { readSidecar } from './sidecar.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
@@ -151,4 +168,25 @@ function* reuseUnchanged<T extends object>(before: T | undefined, next: T): Step
     yield;
   }
   return keys.length === Object.keys(before).length && keys.every((key) => merged[key] === before[key]) ? before : merged;
+}
+
+/**
+ * Reads the services that a transparent proxy may not call. No snapshot waits for them or fails without them, because their own sidecars
+ * refuse the calls too, and older servers do not know the method.
+ */
+function readDenied({ Proxy, allowed }: CompletedProxy, { read, token, config, last }: SnapshotReads): DeniedSnapshot {
+  const options = { token, datacenter: config.datacenter };
+  const strict = read('Catalog.StrictServices', {}, options).value;
+  const intentions = read('Intention.Match', { by: 'source', names: [Proxy.DestinationServiceName] }, options).value?.[0];
+  if (strict === undefined || intentions === undefined) return last?.Denied ?? { Services: [], Intentions: [] };
+  const callable = new Set(allowed.filter(({ Peer }) => !Peer).map(({ Name }) => foldName(Name)));
+  // A manual virtual IP may lead to a port without a sidecar, so a call to it in plain text may have worked.
+  const refusesDeniedCalls = isSet(Proxy.Config, 'refuse_denied_calls');
+  return {
+    Services: strict
+      .filter(({ Name }) => !callable.has(foldName(Name)))
+      .map((service) => (refusesDeniedCalls ? service : { ...service, ManualVirtualIPs: [] })),
+    Intentions: intentions.filter(({ SourcePeer }) => !SourcePeer),
+    ...(refusesDeniedCalls && { RefusesInstances: true }),
+  };
 }

@@ -8,8 +8,18 @@ import {
 } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, NO_ENDPOINTS } from './endpoints.ts';
 import { readMeshInstances, readOwnInstances } from './instances.ts';
-import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
-import { isUnanswered, type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
+import {
+  allReady,
+  isUnanswered,
+  mapReady,
+  type Outcome,
+  PENDING,
+  type ReadResult,
+  ready,
+  readyOrThrow,
+  type SnapshotReads,
+  valueOr,
+} from './reads.ts';
 
 type Resolver = ConfigEntry & {
   readonly Subsets?: Readonly<Record<string, ChainTarget['Subset']>>;
@@ -83,7 +93,7 @@ export function gatewayTarget(
  * The first snapshot waits for all targets, so that a gateway loses none when its agent restarts. In later snapshots a pending target keeps
  * its last value, so that it does not delay the others.
  */
-export function settleTargets<T extends GatewayTarget>(
+export function resolveTargets<T extends GatewayTarget>(
   targets: readonly NamedTarget<T>[],
   last: readonly T[] | undefined,
 ): ReadResult<readonly T[]> {

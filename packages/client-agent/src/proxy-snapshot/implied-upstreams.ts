@@ -1,8 +1,7 @@
 import { mergeServiceConfig, telemetrySocketPath, upstreamKey } from '@lictor/mesh/internal';
 import { type AllowedUpstream, decode, foldName, type NodeService, type Upstream, upstream, WILDCARD } from '@lictor/protocol/internal';
 import { centralConfigRequest } from '../services/index.ts';
-import { allReady, PENDING, type ReadResult, ready } from './read-result.ts';
-import { readyOrThrow, type SnapshotReads } from './reads.ts';
+import { allReady, PENDING, type ReadResult, ready, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 type Proxy = NodeService['Proxy'];
 

@@ -1,7 +1,18 @@
 import { splitDefaultRule } from '@lictor/mesh/internal';
 import type { ConfigEntry, InboundSnapshot, Intention } from '@lictor/protocol/internal';
-import { allReady, mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
-import { isUnanswered, readEntry, readyOrFallback, readyOrThrow, type SnapshotReads } from './reads.ts';
+import {
+  allReady,
+  isUnanswered,
+  mapReady,
+  PENDING,
+  readEntry,
+  type ReadResult,
+  ready,
+  readyOrFallback,
+  readyOrThrow,
+  type SnapshotReads,
+  valueOr,
+} from './reads.ts';
 
 type InboundRules = Pick<InboundSnapshot, 'Intentions' | 'DefaultAllow' | 'Audit' | 'JwtProviders'>;
 

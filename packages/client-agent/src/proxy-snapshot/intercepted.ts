@@ -12,7 +12,7 @@ import {
 } from '@lictor/protocol/internal';
 
 /** An upstream of a transparent proxy, with its instances in any state of health. */
-export interface Claimant {
+export interface InterceptedUpstream {
   readonly id: string;
   readonly chain: DiscoveryChain;
   readonly instances: readonly CheckServiceNode[];
@@ -35,17 +35,19 @@ const ON_BEHALF = -1;
 const MAX_PORT = 65_535;
 
 /** Decides which upstream gets each address. A port is listed only where it leads elsewhere than the rest of its address. */
-export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick<SidecarSnapshot, 'Intercepted' | 'InterceptedPorts'>> {
-  const direct = new Set(claimants.flatMap(dialedDirectly).map(addressOf));
-  const manual = new Set(claimants.flatMap(({ chain }) => chain.ManualVirtualIPs ?? []).map(canonicalHost));
+export function assignInterceptedAddresses(
+  upstreams: readonly InterceptedUpstream[],
+): Required<Pick<SidecarSnapshot, 'Intercepted' | 'InterceptedPorts'>> {
+  const direct = new Set(upstreams.flatMap(dialedDirectly).map(addressOf));
+  const manual = new Set(upstreams.flatMap(({ chain }) => chain.ManualVirtualIPs ?? []).map(canonicalHost));
   const winners = new Map<string, Claim>();
-  const claimsOf = (each: Claimant) => [...virtualClaims(each, manual), ...directClaims(each, direct), ...portClaims(each)];
-  for (const claim of withoutPartlyMeshed(claimants.flatMap(claimsOf), claimants)) {
+  const claimsOf = (each: InterceptedUpstream) => [...virtualClaims(each, manual), ...directClaims(each, direct), ...portClaims(each)];
+  for (const claim of withoutPartlyMeshed(upstreams.flatMap(claimsOf), upstreams)) {
     if (isIP(claim.Address) === 0) continue;
     const key = joinHostPort(claim.Address, claim.Port);
     if (claim.rank > (winners.get(key)?.rank ?? Number.NEGATIVE_INFINITY)) winners.set(key, claim);
   }
-  const automatic = new Set(claimants.flatMap(({ chain }) => chain.AutoVirtualIPs ?? []));
+  const automatic = new Set(upstreams.flatMap(({ chain }) => chain.AutoVirtualIPs ?? []));
   // A further port of a Service can take a port of a manual virtual IP, but none of an automatic one.
   const isException = ({ Upstream, Address, IsDirect }: Claim): boolean => {
     const whole = winners.get(joinHostPort(Address, 0));
@@ -67,18 +69,20 @@ export function settleIntercepted(claimants: readonly Claimant[]): Required<Pick
  * Leaves an address to the platform's own balancing while some of its instances have no sidecar, so that those keep their share. That needs
  * all services of the address to accept plain text, and to have no routing that their callers would skip.
  */
-function withoutPartlyMeshed(claims: readonly Claim[], claimants: readonly Claimant[]): readonly Claim[] {
-  const willing = claimants.filter(({ allowsPlaintext, chain }) => allowsPlaintext === true && chain.Default === true);
-  const tagged = taggedAddresses(willing.flatMap(({ instances }) => instances).filter(({ Service }) => Service.Meta?.[PARTLY_MESHED_META]));
+function withoutPartlyMeshed(claims: readonly Claim[], upstreams: readonly InterceptedUpstream[]): readonly Claim[] {
+  const permissive = upstreams.filter(({ allowsPlaintext, chain }) => allowsPlaintext === true && chain.Default === true);
+  const tagged = taggedAddresses(
+    permissive.flatMap(({ instances }) => instances).filter(({ Service }) => Service.Meta?.[PARTLY_MESHED_META]),
+  );
   const open = new Set(tagged.flatMap(({ tag, address }) => (INTERCEPT_TAGS.isVirtual(tag) ? canonicalHost(address.Address) : [])));
   if (open.size === 0) return claims;
-  const ids = new Set(willing.map(({ id }) => id));
+  const ids = new Set(permissive.map(({ id }) => id));
   for (const { Address, Upstream } of claims) if (!ids.has(Upstream)) open.delete(Address);
   return claims.filter(({ Address }) => !open.has(Address));
 }
 
 /** @param manual the manual virtual IPs of all upstreams */
-function virtualClaims({ id: Upstream, chain, instances }: Claimant, manual: ReadonlySet<string>): readonly Claim[] {
+function virtualClaims({ id: Upstream, chain, instances }: InterceptedUpstream, manual: ReadonlySet<string>): readonly Claim[] {
   const assigned = new Set([...(chain.AutoVirtualIPs ?? []), ...(chain.ManualVirtualIPs ?? [])].map(canonicalHost));
   const virtuals = taggedAddresses(instances).filter(({ tag }) => INTERCEPT_TAGS.isVirtual(tag));
   const tagged = virtuals.flatMap(({ Service, address: virtual }) => {
@@ -98,19 +102,19 @@ function virtualClaims({ id: Upstream, chain, instances }: Claimant, manual: Rea
  * The firewall of a pod leads all its ports to the first sidecar, so the sidecar of a further port has to be dialled at its own port.
  * @param direct the addresses at which any upstream is dialled directly
  */
-function directClaims(claimant: Claimant, direct: ReadonlySet<string>): readonly Claim[] {
+function directClaims(upstream: InterceptedUpstream, direct: ReadonlySet<string>): readonly Claim[] {
   const claimOf = (instance: CheckServiceNode): Claim => {
-    return { Upstream: claimant.id, IsDirect: true, Address: addressOf(instance), Port: 0, rank: instance.Service.ModifyIndex };
+    return { Upstream: upstream.id, IsDirect: true, Address: addressOf(instance), Port: 0, rank: instance.Service.ModifyIndex };
   };
-  const first = dialedDirectly(claimant).filter(({ Service }) => !isExtraPort(Service));
-  const further = claimant.instances
+  const first = dialedDirectly(upstream).filter(({ Service }) => !isExtraPort(Service));
+  const further = upstream.instances
     .filter((instance) => isExtraPort(instance.Service) && direct.has(addressOf(instance)))
     .map((instance) => ({ ...claimOf(instance), Port: instance.Service.Proxy.LocalServicePort, SidecarPort: instance.Service.Port }));
   return [...first.map(claimOf), ...further.filter(({ Port, SidecarPort }) => isPort(Port) && isPort(SidecarPort))];
 }
 
 /** Returns the claims of tagged addresses to single ports: those of the instances themselves, and those of their siblings. */
-function portClaims({ id, instances }: Claimant): readonly Claim[] {
+function portClaims({ id, instances }: InterceptedUpstream): readonly Claim[] {
   return taggedAddresses(instances).flatMap(({ Service, tag, address }): Claim | [] => {
     const place = { Address: canonicalHost(address.Address), Port: address.Port };
     const Name = INTERCEPT_TAGS.siblingOf(tag);
@@ -131,7 +135,7 @@ function taggedAddresses(instances: readonly CheckServiceNode[]) {
     );
 }
 
-function dialedDirectly({ chain, instances }: Claimant): readonly CheckServiceNode[] {
+function dialedDirectly({ chain, instances }: InterceptedUpstream): readonly CheckServiceNode[] {
   const areAllDirect = Object.values(chain.Targets).some(
     ({ Service, TransparentProxy }) => isSameName(Service, chain.ServiceName) && TransparentProxy.DialedDirectly,
   );

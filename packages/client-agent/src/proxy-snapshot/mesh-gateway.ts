@@ -1,9 +1,8 @@
 import { translateCheckedInstances } from '@lictor/mesh/internal';
 import type { CheckServiceNode, GatewayTarget, NodeService } from '@lictor/protocol/internal';
 import { type EndpointsByHealth, endpointsOf, joinEndpoints, NO_ENDPOINTS } from './endpoints.ts';
-import { gatewayTarget, namedTarget, type NamedTarget, prepareTargets, readServiceTargets, settleTargets } from './gateway-targets.ts';
-import { allReady, mapReady, PENDING, type ReadResult, ready } from './read-result.ts';
-import { type Outcome, readyOrThrow, type SnapshotReads } from './reads.ts';
+import { gatewayTarget, namedTarget, type NamedTarget, prepareTargets, readServiceTargets, resolveTargets } from './gateway-targets.ts';
+import { allReady, mapReady, type Outcome, PENDING, type ReadResult, ready, readyOrThrow, type SnapshotReads } from './reads.ts';
 
 /** A node with any other name could be taken for a wildcard, or make Envoy refuse the whole listener. */
 const HOST_NAME = /^[\w-]+(\.[\w-]+)*$/;
@@ -29,7 +28,7 @@ export function readPassthroughs(forPeers: readonly NamedTarget[], snapshotReads
   const remote = others.map((name) =>
     namedTarget(`*.${name}.internal.${reads.trustDomain}`, readMeshGateways(name, reads), reads, { IsRemote: true }),
   );
-  return settleTargets([...local, ...remote, ...forPeers], last?.Gateway?.Passthroughs);
+  return resolveTargets([...local, ...remote, ...forPeers], last?.Gateway?.Passthroughs);
 }
 
 /** Where a mesh gateway passes the connections of other datacenters' servers: to any healthy server, or to the one that they name. */

@@ -12,8 +12,7 @@ import {
 } from '@lictor/protocol/internal';
 import { NO_ENDPOINTS } from './endpoints.ts';
 import { type NamedTarget, namedTarget } from './gateway-targets.ts';
-import { allReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
-import { readyOrFallback, readyOrThrow, type SnapshotReads } from './reads.ts';
+import { allReady, PENDING, type ReadResult, ready, readyOrFallback, readyOrThrow, type SnapshotReads, valueOr } from './reads.ts';
 import { readUpstreams, type WantedUpstream } from './upstreams.ts';
 
 /** The targets and exported services with which a mesh gateway serves peers. */

@@ -4,7 +4,11 @@ import { isAclOutage, isTokenNotFound } from '@lictor/mesh/internal';
 import type { ConfigEntry, ErrorCode, LictorError, ProxySnapshot } from '@lictor/protocol/internal';
 import type { Reuse, WatchedRead } from '../cache/index.ts';
 import type { Omissions } from './omissions.ts';
-import { PENDING, type ReadResult, ready } from './read-result.ts';
+
+/** A part of a snapshot. It is pending while the cache lacks an answer that the part is made from. */
+export type ReadResult<T> = { readonly state: 'ready'; readonly value: T } | { readonly state: 'pending' };
+
+export const PENDING: ReadResult<never> = { state: 'pending' };
 
 /** The access to the cache and the settings with which one build of a snapshot reads its parts. */
 export interface SnapshotReads extends Pick<SnapshotOptions, 'token' | 'mayRepresent' | 'isEnvoy'> {
@@ -74,4 +78,28 @@ export function readEntry(kind: string, name: string, { read, token, config }: S
 /** Whether a setting of a proxy's `config` is on. HCL and annotations may have written it as text. */
 export function isSet(config: Readonly<Record<string, unknown>> | null | undefined, key: string): boolean {
   return config?.[key] === true || config?.[key] === 'true';
+}
+
+export function ready<T>(value: T): ReadResult<T> {
+  return { state: 'ready', value };
+}
+
+export function mapReady<T, U>(result: ReadResult<T>, transform: (value: T) => U): ReadResult<U> {
+  return result.state === 'ready' ? ready(transform(result.value)) : result;
+}
+
+/** Combines named results into one, which is pending while any of them is. All their reads have begun by then, so the calls run in parallel. */
+export function allReady<T extends object>(results: { readonly [Name in keyof T]: ReadResult<T[Name]> }): ReadResult<T> {
+  const values: Partial<T> = {};
+  for (const name in results) {
+    const result: ReadResult<T[typeof name]> = results[name];
+    if (result.state === 'pending') return PENDING;
+    values[name] = result.value;
+  }
+  return ready(values as T);
+}
+
+/** The value of a result, or `fallback` while it is pending. */
+export function valueOr<T, Fallback>(result: ReadResult<T>, fallback: Fallback): T | Fallback {
+  return result.state === 'ready' ? result.value : fallback;
 }

@@ -12,13 +12,13 @@ import {
   upstreamId,
 } from '@lictor/protocol/internal';
 import { type CompletedProxy, hasVirtualIp } from './implied-upstreams.ts';
-import { type Claimant, settleIntercepted } from './intercepted.ts';
+import { type InterceptedUpstream, assignInterceptedAddresses } from './intercepted.ts';
 import type { SnapshotReads } from './reads.ts';
 
 /** The list has all services of the mesh, and seldom changes between two snapshots. */
 const foldedNamesOf = memoised((services: readonly StrictService[]) => new Set(services.map(({ Name }) => foldName(Name))));
 
-const settled = new SharedResults<ReturnType<typeof settleIntercepted>>();
+const settled = new SharedResults<ReturnType<typeof assignInterceptedAddresses>>();
 
 export function readSidecar(
   { Proxy, allowed }: CompletedProxy,
@@ -39,14 +39,14 @@ export function readSidecar(
 }
 
 /** All proxies with the same upstreams share the result. */
-function settleOnce(claimants: readonly Claimant[]): ReturnType<typeof settleIntercepted> {
-  const inputs = claimants.flatMap(({ id, chain, instances, allowsPlaintext }) => [
+function settleOnce(upstreams: readonly InterceptedUpstream[]): ReturnType<typeof assignInterceptedAddresses> {
+  const inputs = upstreams.flatMap(({ id, chain, instances, allowsPlaintext }) => [
     id,
     chain,
     instances.length && instances,
     allowsPlaintext,
   ]);
-  return settled.get(inputs, () => settleIntercepted(claimants));
+  return settled.get(inputs, () => assignInterceptedAddresses(upstreams));
 }
 
 function readClaimants(
@@ -54,7 +54,7 @@ function readClaimants(
   upstreams: ProxySnapshot['Upstreams'],
   mesh: ProxySnapshot['Mesh'],
   reads: SnapshotReads,
-): readonly Claimant[] {
+): readonly InterceptedUpstream[] {
   const strict = reads.read('Catalog.StrictServices', {}, { token: reads.token, datacenter: reads.config.datacenter }).value;
   const mayLeaveMesh = strict !== undefined && !decode(meshSchema, mesh ?? {}).TransparentProxy.MeshDestinationsOnly;
   return proxy.Upstreams.filter(hasVirtualIp).flatMap(({ DestinationName: Name, DestinationPeer: Peer }) => {

@@ -16,8 +16,7 @@ import { exposedChecksOf } from '../checks/index.ts';
 import type { LocalState } from '../local/index.ts';
 import { buildSnapshot } from './build.ts';
 import { Omissions } from './omissions.ts';
-import { mapReady, PENDING, type ReadResult } from './read-result.ts';
-import { readyOrThrow, type SnapshotReads, trackMissing } from './reads.ts';
+import { mapReady, PENDING, type ReadResult, readyOrThrow, type SnapshotReads, trackMissing } from './reads.ts';
 
 export interface ProxySnapshotDeps {
   readonly cache: Pick<Cache, 'listen'>;

@@ -1,9 +1,8 @@
 import { destinationOf, destinationServerName } from '@lictor/mesh/internal';
 import { exportedServiceSni, type ExternalDestination, type GatewayService, type TerminatedService } from '@lictor/protocol/internal';
-import { type NamedTarget, namedTarget, prepareTargets, readServiceTargets, settleTargets, type TargetReads } from './gateway-targets.ts';
+import { type NamedTarget, namedTarget, prepareTargets, readServiceTargets, resolveTargets, type TargetReads } from './gateway-targets.ts';
 import { readInbound } from './inbound.ts';
-import { allReady, mapReady, PENDING, type ReadResult, valueOr } from './read-result.ts';
-import { readyOrThrow, type SnapshotReads } from './reads.ts';
+import { allReady, mapReady, PENDING, type ReadResult, readyOrThrow, type SnapshotReads, valueOr } from './reads.ts';
 import { noteWithheldServices } from './withheld-services.ts';
 
 /** The linked services of a terminating gateway for which its token has `service:write`, and their subsets. */
@@ -21,7 +20,7 @@ export function readTerminated(gateway: string, snapshotReads: SnapshotReads): R
     omissions?.add(`the service ${link.Service.Name}`, 'service:write for it');
     return [];
   });
-  return settleTargets(targets, last?.Gateway?.Terminated);
+  return resolveTargets(targets, last?.Gateway?.Terminated);
 }
 
 function readLink(Link: GatewayService, reads: TargetReads): readonly NamedTarget<TerminatedService>[] {

@@ -16,8 +16,7 @@ import { type EndpointsByHealth, endpointsOf, mapEndpoints, NO_ENDPOINTS, pinEnd
 import { readImportedChain, readImportedTarget } from './imported-targets.ts';
 import { readMeshInstances } from './instances.ts';
 import { gatewaysFor, readMeshGateways } from './mesh-gateway.ts';
-import { mapReady, PENDING, type ReadResult, ready, valueOr } from './read-result.ts';
-import { isUnanswered, type Outcome, type SnapshotReads } from './reads.ts';
+import { isUnanswered, mapReady, type Outcome, PENDING, type ReadResult, ready, type SnapshotReads, valueOr } from './reads.ts';
 
 /** An upstream with its settings, merged with central configuration. */
 export interface WantedUpstream extends UpstreamName {

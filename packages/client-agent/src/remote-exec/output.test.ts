@@ -1,14 +1,14 @@
 import { PassThrough, Readable } from 'node:stream';
 import { FakeClock } from '@lictor/base/testing';
 import { describe, expect, it } from 'vitest';
-import { inPieces, PIECE_BYTES, truncateOutput } from './output.ts';
+import { batchOutput, PIECE_BYTES, truncateOutput } from './remote-exec.ts';
 
 const streamOf = (...texts: readonly string[]): Readable => Readable.from(texts.map((text) => Buffer.from(text)));
 const collect = (pieces: AsyncIterable<Buffer>): Promise<Buffer[]> => Readable.from(pieces).toArray();
 
-describe('inPieces', () => {
+describe('batchOutput', () => {
   it('cuts long output, and sends the rest at its end', async () => {
-    const pieces = await collect(inPieces(streamOf('a'.repeat(5000), 'b'.repeat(4000)), 2000, new FakeClock()));
+    const pieces = await collect(batchOutput(streamOf('a'.repeat(5000), 'b'.repeat(4000)), 2000, new FakeClock()));
     expect(pieces.map(({ length }) => length)).toEqual([PIECE_BYTES, PIECE_BYTES, 808]);
     expect(pieces.join('')).toBe('a'.repeat(5000) + 'b'.repeat(4000));
   });
@@ -19,7 +19,7 @@ describe('inPieces', () => {
     const output = new PassThrough();
     const sent: (readonly [number, string])[] = [];
     const reading = (async () => {
-      for await (const piece of inPieces(output, 2000, clock)) sent.push([clock.monotonic() - startMs, piece.toString()]);
+      for await (const piece of batchOutput(output, 2000, clock)) sent.push([clock.monotonic() - startMs, piece.toString()]);
     })();
     for (const [text, pauseMs] of [
       ['a', 400],

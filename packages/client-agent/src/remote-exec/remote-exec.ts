@@ -1,4 +1,4 @@
-import { type Clock, type Logger, messageOf } from '@lictor/base';
+import { type Clock, doneWithin, type Logger, messageOf } from '@lictor/base';
 import {
   type Consistency,
   decode,
@@ -14,8 +14,12 @@ import {
   type Secret,
   type ServerRpc,
 } from '@lictor/protocol/internal';
-import { inPieces, truncateOutput } from './output.ts';
 import type { JobProgram, StartProgram } from './program.ts';
+
+/** Consul's size of a piece, and the time for which a smaller one waits for more. */
+export const PIECE_BYTES = 4096;
+const FLUSH_MS = 500;
+const NOTHING = Buffer.alloc(0);
 
 export interface RemoteExecDeps {
   /** False with `disable_remote_exec`. */
@@ -105,7 +109,7 @@ export class RemoteExec {
       const output = truncateOutput(program.output, MAX_OUTPUT_MIB * 2 ** 20, TRUNCATED);
       let position = 0;
       this.#stopped.signal.throwIfAborted();
-      for await (const piece of inPieces(output, heartbeatMs, clock)) await write(EXEC_KEYS.output(nodeName, position++), piece);
+      for await (const piece of batchOutput(output, heartbeatMs, clock)) await write(EXEC_KEYS.output(nodeName, position++), piece);
       this.#stopped.signal.throwIfAborted();
       return await program.exitCode;
     } finally {
@@ -144,4 +148,35 @@ function decodeJson<T>(as: schema.Schema<T>, bytes: Uint8Array | null, subject: 
   } catch {
     throw new LictorError('invalid-argument', `the ${subject} is not JSON in the form that exec writes`);
   }
+}
+
+/** Passes on the first `maxBytes` and then the note. The rest is read and dropped, so that the program is not held up. */
+export async function* truncateOutput(output: AsyncIterable<Buffer>, maxBytes: number, note: string): AsyncGenerator<Buffer> {
+  let room = maxBytes;
+  for await (const data of output) {
+    if (room >= 0) yield data.length <= room ? data : Buffer.concat([data.subarray(0, room), Buffer.from(note)]);
+    room -= data.length;
+  }
+}
+
+/** Cuts a program's output into pieces for the KV store. After `heartbeatMs` without output it yields an empty one. */
+export async function* batchOutput(output: AsyncIterable<Buffer>, heartbeatMs: number, clock: Clock): AsyncGenerator<Buffer> {
+  const reader = output[Symbol.asyncIterator]();
+  let next = reader.next();
+  let pending: Buffer = NOTHING;
+  let dueMs = clock.monotonic() + heartbeatMs;
+  for (;;) {
+    if (pending.length < PIECE_BYTES && (await doneWithin(clock, Math.max(0, dueMs - clock.monotonic()), next))) {
+      const read = await next;
+      if (read.done === true) break;
+      pending = Buffer.concat([pending, read.value]);
+      dueMs = Math.min(dueMs, clock.monotonic() + FLUSH_MS);
+      next = reader.next();
+      continue;
+    }
+    yield pending.subarray(0, PIECE_BYTES);
+    pending = pending.subarray(PIECE_BYTES);
+    dueMs = clock.monotonic() + (pending.length === 0 ? heartbeatMs : Math.min(heartbeatMs, FLUSH_MS));
+  }
+  if (pending.length > 0) yield pending;
 }

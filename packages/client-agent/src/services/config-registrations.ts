@@ -25,60 +25,35 @@ export class ConfigRegistrations {
 
   /** Registers the definitions of a configuration. @throws LictorError naming a refused definition; earlier ones are registered */
   async apply(config: Pick<RuntimeConfig, 'services' | 'checks'>): Promise<void> {
-    await this.#applyServices(new Map(config.services.map((service) => [serviceIdOf(service), service])));
-    await this.#applyChecks(new Map(config.checks.map((check) => [checkIdOf(check), check])));
+    const { services, checks } = this.#deps;
+    const nextServices = new Map(config.services.map((service) => [service.ID || service.Name, service]));
+    await this.#reconcile('service', this.#services, nextServices, (service) =>
+      services.register(service, { token: NO_TOKEN, source: 'config', replaceExistingChecks: true }),
+    );
+    this.#services = nextServices;
+    const nextChecks = new Map(config.checks.map((check) => [check.CheckID || check.ID || check.Name, check]));
+    await this.#reconcile('check', this.#checks, nextChecks, (check) =>
+      checks.register(check, { token: new Secret(check.Token), source: 'config' }),
+    );
+    this.#checks = nextChecks;
   }
 
-  async #applyServices(next: Map<string, ServiceDefinition>): Promise<void> {
-    const { services } = this.#deps;
-    for (const id of this.#services.keys()) {
-      if (!next.has(id)) await this.#forget(() => services.deregister(id));
-    }
-    for (const [id, definition] of next) {
-      const known = this.#services.get(id);
-      if (known !== undefined && services.get(id) !== undefined && isDeepStrictEqual(known, definition)) continue;
-      await this.#register(`service ${JSON.stringify(definition.Name)}`, () =>
-        services.register(definition, { token: NO_TOKEN, source: 'config', replaceExistingChecks: true }),
-      );
-    }
-    this.#services = next;
-  }
-
-  async #applyChecks(next: Map<string, CheckDefinition>): Promise<void> {
-    const { checks } = this.#deps;
-    for (const id of this.#checks.keys()) {
-      if (!next.has(id)) await this.#forget(() => checks.deregister(id));
-    }
-    for (const [id, definition] of next) {
-      const known = this.#checks.get(id);
-      if (known !== undefined && checks.get(id) !== undefined && isDeepStrictEqual(known, definition)) continue;
-      await this.#register(`check ${JSON.stringify(definition.Name)}`, () =>
-        checks.register(definition, { token: new Secret(definition.Token), source: 'config' }),
-      );
-    }
-    this.#checks = next;
-  }
-
-  async #register(what: string, action: () => Promise<void>): Promise<void> {
-    try {
-      await action();
-    } catch (thrown) {
-      const error = LictorError.from(thrown);
-      throw new LictorError(error.code, `Failed to register ${what}: ${error.message}`, { cause: error });
+  async #reconcile<Definition extends { readonly Name: string }>(
+    kind: 'service' | 'check',
+    applied: ReadonlyMap<string, Definition>,
+    desired: ReadonlyMap<string, Definition>,
+    register: (definition: Definition) => Promise<void>,
+  ): Promise<void> {
+    const registry = this.#deps[`${kind}s`];
+    // A missing service or check may have been deregistered through the API.
+    const ignore = (error: unknown): void => this.#deps.logger.debug('a removed definition was deregistered before', { error });
+    for (const id of applied.keys()) if (!desired.has(id)) await registry.deregister(id).catch(ignore);
+    for (const [id, definition] of desired) {
+      if (registry.get(id) !== undefined && isDeepStrictEqual(applied.get(id), definition)) continue;
+      await register(definition).catch((thrown: unknown) => {
+        const cause = LictorError.from(thrown);
+        throw new LictorError(cause.code, `Failed to register ${kind} ${JSON.stringify(definition.Name)}: ${cause.message}`, { cause });
+      });
     }
   }
-
-  /** Ignores a missing service or check, which may have been deregistered through the API. */
-  async #forget(action: () => Promise<void>): Promise<void> {
-    await action().catch((error: unknown) => this.#deps.logger.debug('a removed definition was deregistered before', { error }));
-  }
-}
-
-export function serviceIdOf(definition: ServiceDefinition): string {
-  return definition.ID === '' ? definition.Name : definition.ID;
-}
-
-function checkIdOf(definition: CheckDefinition): string {
-  if (definition.CheckID !== '') return definition.CheckID;
-  return definition.ID === '' ? definition.Name : definition.ID;
 }

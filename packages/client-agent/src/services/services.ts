@@ -11,7 +11,7 @@ import {
   sidecarId,
   validateService,
 } from '@lictor/mesh/internal';
-import { type CheckDefinition, LictorError, NO_TOKEN, type NodeService, Secret, type ServiceDefinition } from '@lictor/protocol/internal';
+import { LictorError, NO_TOKEN, type NodeService, Secret, type ServiceDefinition } from '@lictor/protocol/internal';
 import { type CheckManager, checkRunnable } from '../checks/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
 import { createMaintenanceRow, withFamilyAddresses } from '../local/rows.ts';
@@ -173,10 +173,7 @@ export class ServiceRegistry implements LocalServices {
   }
 }
 
-function withCheckIds({ service, checks }: NormalisedService): {
-  readonly service: NodeService;
-  readonly checks: readonly CheckDefinition[];
-} {
+function withCheckIds({ service, checks }: NormalisedService): NormalisedService {
   return { service, checks: assignCheckIds(service, checks) };
 }
 

@@ -4,11 +4,11 @@ import { askServers } from '@lictor/client-agent/internal';
 import { FETCHABLE_KEYS, type RuntimeConfig } from '@lictor/config/internal';
 import { type AutoConfigReply, type AutoConfigRequest, type AutoConfigSettings, LictorError } from '@lictor/protocol/internal';
 import { createEnrolledCalls } from '@lictor/server/agent-rpc';
-import type { DiscoverDeps } from '../../gossip/discover.ts';
+import type { CommonDeps } from '../../deps.ts';
+import { resolveServers, type ServerAddresses } from '../../gossip/discover.ts';
 import type { SettingsSource } from '../../settings/source.ts';
 import type { SystemAdapters } from '../../system-adapters.ts';
 import { rpcTlsOf } from '../rpc-tls.ts';
-import { resolveServers, type ServerAddresses } from '../server-addresses.ts';
 
 // A client with `auto_config` introduces itself to the servers with its JWT: for its settings before it starts, and for a certificate whenever it
 // has none that they accept.
@@ -16,7 +16,7 @@ import { resolveServers, type ServerAddresses } from '../server-addresses.ts';
 export type AutoConfig = NonNullable<RuntimeConfig['autoConfig']>;
 
 /** Creates the source of the settings for a client's first start. */
-export function createAutoConfigSource(autoConfig: AutoConfig, deps: DiscoverDeps & Pick<SystemAdapters, 'routeTo'>): SettingsSource {
+export function createAutoConfigSource(autoConfig: AutoConfig, deps: CommonDeps & Pick<SystemAdapters, 'routeTo'>): SettingsSource {
   return {
     fetchSettings: async (config, signal) => {
       // The agent's metrics start later, because they depend on the configuration.

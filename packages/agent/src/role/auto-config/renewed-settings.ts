@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Backoff, backoffMs, type BlockingQuery, type Clock, followQuery, type Logger, messageOf, type Random } from '@lictor/base';
+import { type Backoff, backoffMs, type BlockingQuery, followQuery, messageOf } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import {
@@ -10,6 +10,7 @@ import {
   Secret,
   type ServerRpc,
 } from '@lictor/protocol/internal';
+import type { CommonDeps } from '../../deps.ts';
 import type { StoredSettings } from '../../settings/resolve-config.ts';
 import { optionsOf } from './introduction.ts';
 
@@ -18,10 +19,7 @@ const TOKEN = 'acl.tokens.agent';
 const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const IDLE_INTERVAL_MS = 10_000;
 
-export interface RenewedSettingsDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface RenewedSettingsDeps extends CommonDeps {
   readonly stored: StoredSettings;
   readonly keyring: Pick<GossipPool['keyring'], 'own' | 'replaceOwn'>;
   readonly useAgentToken: (token: Secret) => void;

@@ -3,6 +3,12 @@ import type { OutgoingTlsOptions } from '@lictor/pki/internal';
 import type { CheckDefinition } from '@lictor/protocol/internal';
 import { CheckTls } from '../check-tls.ts';
 
+export interface Deadline extends Disposable {
+  /** Aborts at the deadline or with the caller's signal. */
+  readonly signal: AbortSignal;
+  readonly isOver: () => boolean;
+}
+
 /** The definition and the dependencies of a probe. */
 export interface ProbeContext {
   readonly definition: CheckDefinition;
@@ -30,4 +36,25 @@ export function timeoutMs(definition: CheckDefinition, fallbackMs = DEFAULT_TIME
  */
 export function probeTlsOptions({ definition, tls = MACHINE_TLS }: ProbeContext, host: string): Promise<OutgoingTlsOptions> {
   return tls.optionsFor(definition.TLSServerName || host, !definition.TLSSkipVerify);
+}
+
+/** The deadline of one probe. */
+export function startDeadline(clock: Clock, timeoutMs: number, outer: AbortSignal): Deadline {
+  const controller = new AbortController();
+  let isOver = false;
+  const timer = clock.setTimer(timeoutMs, () => {
+    isOver = true;
+    controller.abort(new Error('context deadline exceeded'));
+  });
+  const onAbort = (): void => controller.abort(outer.reason);
+  if (outer.aborted) onAbort();
+  else outer.addEventListener('abort', onAbort, { once: true });
+  return {
+    signal: controller.signal,
+    isOver: () => isOver,
+    [Symbol.dispose]: () => {
+      timer.cancel();
+      outer.removeEventListener('abort', onAbort);
+    },
+  };
 }

@@ -1,8 +1,8 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { parseHostPort } from '@lictor/base';
-import { type ProbeContext, probeTlsOptions } from './context.ts';
-import { startDeadline } from './deadline.ts';
+import type { Probe } from '../runner.ts';
+import { type ProbeContext, probeTlsOptions, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText, timeoutText } from './go-errors.ts';
 import { explainLinkLocal, refusingLookup } from './lookup.ts';
 
@@ -25,25 +25,17 @@ export async function dial(context: ProbeContext, target: string, options: DialO
   const refusal = context.refuseLinkLocal ? explainLinkLocal(host) : undefined;
   if (refusal !== undefined) throw new DialError(refusal);
   const tls = options.useTls ? await probeTlsOptions(context, host) : undefined;
-  const deadline = startDeadline(context.clock, options.timeoutMs, signal);
+  using deadline = startDeadline(context.clock, options.timeoutMs, signal);
   const lookup = context.refuseLinkLocal && isIP(host) === 0 ? { lookup: refusingLookup } : {};
   const base = { host, port: address.port, ...lookup };
-  const socket =
-    tls !== undefined
-      ? connectTls({
-          ...base,
-          ...tls,
-          ...(options.alpnProtocols && { ALPNProtocols: [...options.alpnProtocols] }),
-        })
-      : connect(base);
+  const alpn = options.alpnProtocols && { ALPNProtocols: [...options.alpnProtocols] };
+  const socket = tls === undefined ? connect(base) : connectTls({ ...base, ...tls, ...alpn });
   try {
     await connected(socket, options.useTls ? 'secureConnect' : 'connect', deadline.signal);
     return socket;
   } catch (error) {
     socket.destroy();
     throw new DialError(deadline.isOver() ? timeoutText('tcp', target) : dialErrorText('tcp', target, error));
-  } finally {
-    deadline.end();
   }
 }
 
@@ -55,4 +47,20 @@ function connected(socket: Socket, event: 'connect' | 'secureConnect', signal: A
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
     if (signal.aborted) reject(signal.reason as Error);
   });
+}
+
+/** Passes when a connection opens. */
+export function createTcpProbe(context: ProbeContext): Probe {
+  const { TCP: target, TCPUseTLS: useTls } = context.definition;
+  const kind = useTls ? 'TCP+TLS' : 'TCP';
+  return async (signal) => {
+    try {
+      const socket = await dial(context, target, { useTls, timeoutMs: timeoutMs(context.definition) }, signal);
+      socket.destroy();
+      return { status: 'passing', output: `${kind} connect ${target}: Success` };
+    } catch (error) {
+      if (!(error instanceof DialError)) throw error;
+      return { status: 'critical', output: error.message };
+    }
+  };
 }

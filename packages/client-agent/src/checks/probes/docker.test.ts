@@ -1,14 +1,13 @@
 import { once } from 'node:events';
-import { createServer, type Server, type ServerResponse } from 'node:http';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
-import { AttachedOutput, createDockerProbe } from './docker.ts';
-import { parseEngineAddress } from './engine-address.ts';
+import { AttachedOutput, createDockerProbe, parseEngineAddress } from './docker.ts';
 
 type Answers = Partial<Record<'create' | 'start' | 'inspect', (response: ServerResponse) => void>>;
 

@@ -1,13 +1,19 @@
-import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp } from 'node:http';
+import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp, type RequestOptions } from 'node:http';
 import { type Backoff, type Clock, isObject, joinHostPort, longestBackoffMs, messageOf, sleep } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
 import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
-import type { Probe } from '../runner.ts';
-import { DEFAULT_TIMEOUT_MS, type ProbeContext, timeoutMs } from './context.ts';
-import { startDeadline } from './deadline.ts';
-import { type EngineAddress, parseEngineAddress } from './engine-address.ts';
-import { byExitCode } from './exit-code.ts';
+import { byExitCode, type Probe } from '../runner.ts';
+import { DEFAULT_TIMEOUT_MS, type ProbeContext, startDeadline, timeoutMs } from './context.ts';
+
+/** The engine's address without `DOCKER_HOST`. */
+const DEFAULT_HOST = process.platform === 'win32' ? 'npipe:////./pipe/docker_engine' : 'unix:///var/run/docker.sock';
+
+interface EngineAddress {
+  readonly target: { readonly socketPath: string } | { readonly host: string; readonly port: number };
+  /** The prefix of every path. */
+  readonly basePath: string;
+}
 
 /** One byte for the stream, three unused ones and four for the length (Docker Engine API, "Attach to a container": stream format). */
 const HEADER_BYTES = 8;
@@ -38,7 +44,7 @@ export function createDockerProbe(context: ProbeContext, host: string): Probe {
   const limitMs = timeoutMs(context.definition, DEFAULT_TIMEOUT_MS);
   return async (signal) => {
     const output = new OutputBuffer(context.outputMaxBytes);
-    const deadline = startDeadline(context.clock, limitMs, signal);
+    using deadline = startDeadline(context.clock, limitMs, signal);
     const engine = { address, container, signal: deadline.signal, clock: context.clock };
     try {
       const id = await createExec(engine, args);
@@ -47,8 +53,6 @@ export function createDockerProbe(context: ProbeContext, host: string): Probe {
     } catch (error) {
       const text = messageOf(error);
       return { status: 'critical', output: deadline.isOver() ? `Timed out (${formatDuration(limitMs)}) running check` : text };
-    } finally {
-      deadline.end();
     }
   };
 }
@@ -113,14 +117,12 @@ function send(engine: Engine, what: string, method: string, path: string, body?:
   });
 }
 
-interface CallOptions {
-  readonly method: string;
-  readonly headers: OutgoingHttpHeaders;
-  readonly signal: AbortSignal;
-}
-
 /** Each request has its own connection, because the engine closes some of them after an answer. */
-function open({ target }: EngineAddress, path: string, options: CallOptions): ClientRequest {
+function open(
+  { target }: EngineAddress,
+  path: string,
+  options: Pick<RequestOptions, 'method' | 'signal'> & { headers: OutgoingHttpHeaders },
+): ClientRequest {
   if ('socketPath' in target) return requestHttp({ ...options, ...target, path, agent: false });
   return requestOutside(new URL(`http://${joinHostPort(target.host, target.port)}${path}`), options);
 }
@@ -182,4 +184,18 @@ export class AttachedOutput {
       this.#header = Buffer.alloc(0);
     }
   }
+}
+
+/**
+ * Parses a value of `DOCKER_HOST`: `unix://PATH`, `npipe://PATH` or `tcp://HOST:PORT[/PATH]`, or empty for the default.
+ * @throws Error for anything else
+ */
+export function parseEngineAddress(text: string): EngineAddress {
+  const host = text === '' ? DEFAULT_HOST : text;
+  const [, scheme, rest = ''] = /^([a-z]+):\/\/(.+)$/.exec(host) ?? [];
+  if (scheme === 'unix' || scheme === 'npipe') return { target: { socketPath: rest }, basePath: '' };
+  if (scheme !== 'tcp' || !URL.canParse(`http://${rest}`)) throw new Error(`unable to parse docker host \`${host}\``);
+  const { hostname, port, pathname } = new URL(`http://${rest}`);
+  const target = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port === '' ? 80 : port) };
+  return { target, basePath: pathname.replace(/\/$/, '') };
 }

@@ -1,8 +1,7 @@
 import type { Client } from '@grpc/grpc-js';
 import { joinHostPort, parseHostPort } from '@lictor/base';
 import type { Probe, ProbeResult } from '../runner.ts';
-import { type ProbeContext, timeoutMs } from './context.ts';
-import { startDeadline } from './deadline.ts';
+import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
 import { resolveAllowed } from './lookup.ts';
 
@@ -24,7 +23,7 @@ export function createGrpcProbe(context: ProbeContext): Probe {
     } catch (error) {
       return { status: 'critical', output: dialErrorText('tcp', address, error) };
     }
-    const deadline = startDeadline(context.clock, timeoutMs(definition), signal);
+    using deadline = startDeadline(context.clock, timeoutMs(definition), signal);
     try {
       return await new Promise<ProbeResult>((resolve) => {
         const call = client.makeUnaryRequest('/grpc.health.v1.Health/Check', encodeRequest, decodeStatus, service, (error, status) => {
@@ -35,7 +34,6 @@ export function createGrpcProbe(context: ProbeContext): Probe {
         deadline.signal.addEventListener('abort', () => call.cancel(), { once: true });
       });
     } finally {
-      deadline.end();
       client.close();
     }
   };

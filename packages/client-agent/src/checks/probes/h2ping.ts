@@ -2,8 +2,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { messageOf } from '@lictor/base';
 import type { Probe } from '../runner.ts';
-import { type ProbeContext, timeoutMs } from './context.ts';
-import { startDeadline } from './deadline.ts';
+import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dial, DialError } from './dial.ts';
 
 /** Passes when the target answers an HTTP/2 PING. */
@@ -19,14 +18,13 @@ export function createH2PingProbe(context: ProbeContext): Probe {
       if (!(error instanceof DialError)) throw error;
       return { status: 'critical', output: `Failed to dial to ${target}: ${error.message}` };
     }
-    const deadline = startDeadline(context.clock, limitMs, signal);
+    using deadline = startDeadline(context.clock, limitMs, signal);
     try {
       await ping(socket, useTls, target, deadline.signal);
       return { status: 'passing', output: 'HTTP2 ping was successful' };
     } catch (error) {
       return { status: 'critical', output: `HTTP2 ping failed: ${messageOf(error)}` };
     } finally {
-      deadline.end();
       socket.destroy();
     }
   };

@@ -5,8 +5,7 @@ import { hideUrlPassword } from '@lictor/base';
 import { malformedAnswerText, refusedAnswerBytes, requestOutside, webProxyFor } from '@lictor/base/system';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
-import { type ProbeContext, probeTlsOptions, timeoutMs } from './context.ts';
-import { type Deadline, startDeadline } from './deadline.ts';
+import { type Deadline, type ProbeContext, probeTlsOptions, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText, isSystemError } from './go-errors.ts';
 import { explainLinkLocal, refusingLookup, resolveAllowed } from './lookup.ts';
 
@@ -36,7 +35,7 @@ export function createHttpProbe(context: ProbeContext): Probe {
   const method = definition.Method === '' ? 'GET' : definition.Method;
   const shown = hideUrlPassword(definition.HTTP);
   return async (signal) => {
-    const deadline = startDeadline(context.clock, timeoutMs(definition), signal);
+    using deadline = startDeadline(context.clock, timeoutMs(definition), signal);
     try {
       const first: Hop = { method, url: new URL(definition.HTTP), body: definition.Body, headers: definition.Header };
       const response = await follow(context, first, deadline);
@@ -47,8 +46,6 @@ export function createHttpProbe(context: ProbeContext): Probe {
       return { status: code === 429 ? 'warning' : 'critical', output };
     } catch (error) {
       return { status: 'critical', output: errorText(shown, method, deadline, error) };
-    } finally {
-      deadline.end();
     }
   };
 }

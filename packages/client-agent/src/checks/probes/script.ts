@@ -3,10 +3,8 @@ import { messageOf } from '@lictor/base';
 import { killGroup } from '@lictor/base/system';
 import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
-import type { Probe } from '../runner.ts';
-import { type ProbeContext, SCRIPT_TIMEOUT_MS, timeoutMs } from './context.ts';
-import { startDeadline } from './deadline.ts';
-import { byExitCode } from './exit-code.ts';
+import { byExitCode, type Probe } from '../runner.ts';
+import { type ProbeContext, SCRIPT_TIMEOUT_MS, startDeadline, timeoutMs } from './context.ts';
 
 /**
  * Runs the arguments without a shell, in a process group of its own, which is killed at the timeout. Exit code 0 is passing, 1 warning,
@@ -17,7 +15,7 @@ export function createScriptProbe(context: ProbeContext): Probe {
   const [command = '', ...args] = context.definition.ScriptArgs;
   return async (signal) => {
     const output = new OutputBuffer(context.outputMaxBytes);
-    const deadline = startDeadline(context.clock, limitMs, signal);
+    using deadline = startDeadline(context.clock, limitMs, signal);
     try {
       const exitCode = await run(command, args, output, deadline.signal);
       if (!deadline.isOver()) return byExitCode(exitCode, output.toCapturedText());
@@ -26,8 +24,6 @@ export function createScriptProbe(context: ProbeContext): Probe {
       return { status: 'critical', output: captured === '' ? text : `${text}\n\n${captured}` };
     } catch (error) {
       return { status: 'critical', output: spawnErrorText(command, error) };
-    } finally {
-      deadline.end();
     }
   };
 }

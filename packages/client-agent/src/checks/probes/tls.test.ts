@@ -12,7 +12,7 @@ import type { ProbeResult } from '../runner.ts';
 import { NEVER, probeContext } from '../testing/definitions.ts';
 import { createGrpcProbe } from './grpc.ts';
 import { createHttpProbe } from './http.ts';
-import { createTcpProbe } from './tcp.ts';
+import { createTcpProbe } from './dial.ts';
 
 const HOUR_MS = 3_600_000;
 const folder = mkdtempSync(join(tmpdir(), 'lictor-checks-'));

@@ -2,8 +2,7 @@ import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { parseHostPort } from '@lictor/base';
 import type { Probe } from '../runner.ts';
-import { type ProbeContext, timeoutMs } from './context.ts';
-import { startDeadline } from './deadline.ts';
+import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
 import { resolveAllowed } from './lookup.ts';
 
@@ -19,7 +18,7 @@ export function createUdpProbe(context: ProbeContext): Probe {
     } catch (error) {
       return { status: 'critical', output: dialErrorText('udp', target, error) };
     }
-    const deadline = startDeadline(context.clock, timeoutMs(context.definition), signal);
+    using deadline = startDeadline(context.clock, timeoutMs(context.definition), signal);
     const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
     try {
       await new Promise<void>((resolve, reject) => {
@@ -33,7 +32,6 @@ export function createUdpProbe(context: ProbeContext): Probe {
     } catch (error) {
       return { status: 'critical', output: readErrorText(target, error) };
     } finally {
-      deadline.end();
       socket.close();
     }
   };

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
-import { createTcpProbe } from './tcp.ts';
+import { createTcpProbe } from './dial.ts';
 
 let server: Server | undefined;
 afterEach(() => void server?.close());

@@ -1,13 +1,23 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SnapshotDestination } from '@lictor/server/internal';
+import { Readable } from 'node:stream';
+import type { ObjectStore } from '@lictor/cloud';
+import type { RuntimeConfig, S3SnapshotStorage } from '@lictor/config/internal';
+import type { SnapshotDestination, SnapshotPlan } from '@lictor/server/internal';
 
 /** Each read waits for a turn of the event loop, so the default of 64 KiB is slow on a busy server. */
 const READ_BYTES = 512 * 1024;
 
+/** The schedule of snapshots that a server's configuration asks for, if any. */
+export function snapshotPlanOf({ snapshots }: RuntimeConfig): SnapshotPlan | undefined {
+  if (snapshots === undefined) return undefined;
+  const { intervalMs, retain, storage } = snapshots;
+  return { intervalMs, retain, destination: storage.kind === 'folder' ? folderDestination(storage.path) : s3Destination(storage) };
+}
+
 /** Keeps snapshots as files that only the agent's user can read, because they hold the secrets of tokens and the CA's keys. */
-export function folderDestination(folder: string): SnapshotDestination {
+function folderDestination(folder: string): SnapshotDestination {
   const locate = (name: string): string => join(folder, name);
   const put = async (name: string, archive: Uint8Array | AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> => {
     const partial = locate(`${name}.partial`);
@@ -38,4 +48,19 @@ async function syncFolder(folder: string): Promise<void> {
   await handle.sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP') throw error;
   });
+}
+
+/** Keeps snapshots in a bucket. The AWS SDK is loaded at the first use, so a server that never leads does not hold it in memory. */
+function s3Destination({ keyPrefix, ...settings }: S3SnapshotStorage): SnapshotDestination {
+  const folder = keyPrefix === '' ? '' : `${keyPrefix}/`;
+  let store: ObjectStore | undefined;
+  const open = async (): Promise<ObjectStore> => (store ??= await (await import('@lictor/cloud')).openS3Store(settings));
+  return {
+    locate: (name) => `s3://${settings.bucket}/${folder}${name}`,
+    put: async (name, archive, signal) => (await open()).put(folder + name, Readable.from([archive]), signal),
+    putStream: async (name, archive, signal) => (await open()).put(folder + name, archive, signal),
+    get: async (name, signal) => (await open()).get(folder + name, signal),
+    list: async (prefix, signal) => (await (await open()).list(folder + prefix, signal)).map(({ key }) => key.slice(folder.length)),
+    delete: async (name, signal) => (await open()).delete(folder + name, signal),
+  };
 }
