@@ -7,6 +7,8 @@ log=$(mktemp -d)
 touch "$log/counts" "$log/durations"
 # Hundreds of processes load the same dependencies and strip the types of the same sources.
 export NODE_COMPILE_CACHE=$log/compile-cache
+# The compiler, Kubernetes, Docker and Consul are Go programs. With more memory they spend less of the two cores on collecting garbage.
+export GOGC=300 GOMEMLIMIT=2GiB
 export LICTOR_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lictor-ci
 export LICTOR_CONSUL=$LICTOR_CACHE/consul/consul LICTOR_ENVOY=$LICTOR_CACHE/envoy/envoy LICTOR_PROGRAMS=$LICTOR_CACHE/conda
 # The engine ends too, if .ci/containers started one.

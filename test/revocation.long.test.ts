@@ -1,8 +1,9 @@
-import { connect, createServer, type Server, type Socket } from 'node:net';
 import { createHash, randomBytes } from 'node:crypto';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { pace } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestAgent } from './support/agent.ts';
-import { until, freePorts, type TestProcess } from './support/process.ts';
+import { freePorts, type TestProcess, until } from './support/process.ts';
 
 /** Tests live revocation and CA rotation with processes. */
 const CONNECTIONS = 100;
@@ -74,7 +75,7 @@ describe('two callers of one service', () => {
     let rotating = true;
     const load = Promise.all(
       Array.from({ length: 4 }, async () => {
-        while (rotating) {
+        for (; rotating; await pace()) {
           attempts++;
           if (!(await echoes(upstream.bob))) failures++;
         }

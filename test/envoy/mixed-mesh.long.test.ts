@@ -6,6 +6,7 @@ import { createTestCa } from '@lictor/pki/testing';
 import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
+import { pace } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
 import { findConsul } from '../support/consul.ts';
@@ -69,12 +70,12 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
       held.clear();
     }
 
-    /** Calls over new and held connections without a pause, from before the event until after it. */
+    /** Calls over new and held connections, from before the event until after it. */
     async function wrongDuring(event: () => Promise<unknown>, pairs = PAIRS): Promise<string[]> {
       const wrong = await wrongPairs(pairs);
       let roundsLeft = Number.POSITIVE_INFINITY;
       const load = async (): Promise<void> => {
-        while (roundsLeft-- > 0) wrong.push(...(await wrongPairs(pairs)), ...(await brokenConnections()));
+        for (; roundsLeft-- > 0; await pace()) wrong.push(...(await wrongPairs(pairs)), ...(await brokenConnections()));
       };
       await Promise.all([load(), event().finally(() => (roundsLeft = 5))]);
       return [...new Set(wrong)];

@@ -10,6 +10,7 @@ import { GRPC_STATUS } from '@lictor/bench';
 import { DEFAULT_DATAPLANE_SETTINGS } from '@lictor/dataplane/internal';
 import { ServerClient } from '@lictor/dataplane/internal/testing';
 import { decode, Secret, type TapPage, trafficReport } from '@lictor/protocol/internal';
+import { pace } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePortRange, freePorts, LICTOR, run, TestProcess, until } from '../support/process.ts';
 import { ask } from '../traffic/support/apps.ts';
@@ -121,7 +122,8 @@ describe.skipIf(process.platform !== 'linux')('the dataplanes of pods', () => {
     const statuses = new Set<unknown>();
     const done = new AbortController();
     const call = async (): Promise<void> => {
-      while (!done.signal.aborted) statuses.add((await ask(ports.toApi).catch((error: unknown) => ({ status: error }))).status);
+      for (; !done.signal.aborted; await pace())
+        statuses.add((await ask(ports.toApi).catch((error: unknown) => ({ status: error }))).status);
     };
     const calling = call();
     try {

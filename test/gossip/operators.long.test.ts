@@ -126,6 +126,7 @@ describe('the gossip pool', () => {
       });
       const local = await client(0).lictor('keyring', '-list', '-local-only');
       expect(local).toEqual({ ...DONE, stdout: `==> Gathering installed encryption keys...\n\ndc1 (LAN):\n${only(5)}` });
+      await expect.poll(() => writes.counts.put).toBeGreaterThan(5);
       const { failures, counts } = await writes.stop();
       expect([failures, counts.put > 5]).toEqual([[], true]);
       for (const agent of all()) expect(Object.values(await statuses(agent))).toEqual(['alive', 'alive', 'alive', 'alive', 'alive']);

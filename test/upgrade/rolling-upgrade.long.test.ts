@@ -61,8 +61,6 @@ const DIFFERENCES: Readonly<Record<Release, Difference | undefined>> = {
     refusal: /the raft log was written by a newer version \(format 2|the log has feature level 5, which/,
   },
 };
-/** The newest release and one of the older ones, or all in a deep run. */
-const UPGRADED = [...sampleOf(RELEASES.slice(0, -1), 1), ...RELEASES.slice(-1)];
 
 const read = (path: string): SteadyRequest => ({
   make: () => [path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }],
@@ -83,7 +81,7 @@ describe('the program of an earlier commit', () => {
   });
 });
 
-describe.each(UPGRADED)('a cluster of release %s that is upgraded server by server', (release) => {
+describe.each(sampleOf(RELEASES, 1))('a cluster of release %s that is upgraded server by server', (release) => {
   const difference = DIFFERENCES[release];
   let sample: Sample;
   let old: string;

@@ -11,4 +11,4 @@ export { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
 export { type Finished, run, type RunOptions, TestProcess, type TestProcessOptions } from './test-process.ts';
 export { runTranscript, runTranscriptFile, type TranscriptCommands } from './transcript.ts';
 export { closed, until, type UntilOptions } from './until.ts';
-export { FIRST_SEED, IS_DEEP, sampleOf, TEST_SEED, volume } from './volume.ts';
+export { FIRST_SEED, IS_DEEP, pace, sampleOf, TEST_SEED, volume } from './volume.ts';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 
 /** The pause grows with the time that the condition takes, so that asking processes does not use up the cores which they need. */
-const PAUSE = { minMs: 10, maxMs: 200, perConditionMs: 5 } as const;
+const PAUSE = { minMs: 10, maxMs: 1000, perConditionMs: 5 } as const;
 /** Ends a test that would hang. Slow and busy machines stay below it. */
 const TIMEOUT_MS = 60_000;
 

@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
 
+const PACE_MS = 25;
+
 /** Whether tests run at their full volume, as in `.ci/deep`. */
 export const IS_DEEP = process.env['LICTOR_DEEP'] === '1';
 
@@ -21,6 +23,11 @@ export function volume(usual: number, deep: number, name?: string): number {
 export function sampleOf<Item>(items: readonly Item[], count: number): readonly Item[] {
   if (IS_DEEP || process.env['LICTOR_REWRITE'] === '1') return items;
   return items.filter((_, position) => (position + TEST_SEED) % items.length < count);
+}
+
+/** Limits the rate of a load that runs while a test waits for something else. In a deep run the load goes as fast as it can. */
+export function pace(): Promise<void> {
+  return IS_DEEP ? Promise.resolve() : new Promise((resolve) => setTimeout(resolve, PACE_MS));
 }
 
 /** The seed follows from the files of the last commit, so that a run can be repeated and a rebase alone does not change it. */

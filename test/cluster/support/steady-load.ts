@@ -1,3 +1,4 @@
+import { volume } from '@lictor/test-kit';
 import type { ClusterServer } from './server.ts';
 
 /** A request that is repeated. */
@@ -8,7 +9,7 @@ export interface SteadyRequest {
 }
 
 /** Pause between requests, because gossip and the agents share the machine. */
-const PAUSE_MS = 20;
+const PAUSE_MS = volume(50, 20);
 
 /** Writes a new key each time. */
 export const KEY_WRITES: SteadyRequest = {

@@ -6,12 +6,14 @@ import { expect } from 'vitest';
 import { ROOT } from '../../support/process.ts';
 
 /** `LICTOR_REWRITE=1` replaces the pictures of the manual. */
-const PICTURES = join(ROOT, process.env['LICTOR_REWRITE'] === '1' ? 'docs/images' : 'node_modules/.cache/ui-pictures');
+const IS_REWRITING = process.env['LICTOR_REWRITE'] === '1';
+/** The headless shell has no window to draw, and so needs much less processor time. */
+const BROWSERS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 const WAIT_MS = 60_000;
 
 export function findChromium(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(delimiter);
-  const candidates = ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) => folders.map((folder) => join(folder, name)));
+  const candidates = BROWSERS.flatMap((name) => folders.map((folder) => join(folder, name)));
   const path = process.env['LICTOR_CHROMIUM'] ?? candidates.find(existsSync);
   if (path === undefined && process.env['CI'] === 'true') throw new Error('CI must have Chromium (.ci/install-packages)');
   return path;
@@ -183,6 +185,6 @@ export class Tab {
   async picture(name: string): Promise<void> {
     await this.check();
     await this.page.evaluate('scrollTo(0, 0)');
-    await this.page.screenshot({ path: join(PICTURES, `${name}.png`), caret: 'initial' });
+    if (IS_REWRITING) await this.page.screenshot({ path: join(ROOT, `docs/images/${name}.png`), caret: 'initial' });
   }
 }

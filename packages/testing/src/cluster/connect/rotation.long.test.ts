@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
 import type { Mesh } from '@lictor/sdk/connect';
 import { createGrpcServer, grpcChannel } from '@lictor/sdk/connect/grpc';
+import { pace } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { get, startPrograms } from './testing/harness.ts';
 
@@ -43,7 +44,7 @@ describe('a program', () => {
     const answers = new Set<string>();
     const done = new AbortController();
     const load = Array.from({ length: 4 }, async () => {
-      while (!done.signal.aborted) answers.add(await call().catch(String));
+      for (; !done.signal.aborted; await pace()) answers.add(await call().catch(String));
     });
     const countSerials = async (): Promise<number> => {
       const socket = await web.connect('api');
