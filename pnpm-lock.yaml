@@ -293,9 +293,6 @@ importers:
       '@lictor/telemetry':
         specifier: workspace:*
         version: link:../telemetry
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
     devDependencies:
       '@lictor/test-kit':
         specifier: workspace:*
@@ -327,16 +324,12 @@ importers:
       '@smithy/core':
         specifier: 3.43.3
         version: 3.43.3
-      aws4:
-        specifier: 1.13.2
-        version: 1.13.2
+      '@smithy/signature-v4':
+        specifier: 5.7.6
+        version: 5.7.6
       yaml:
         specifier: 2.9.1
         version: 2.9.1
-    devDependencies:
-      '@types/aws4':
-        specifier: 1.11.6
-        version: 1.11.6
 
   packages/config:
     dependencies:
@@ -386,9 +379,6 @@ importers:
       '@lictor/base':
         specifier: workspace:*
         version: link:../base
-      '@lictor/client-agent':
-        specifier: workspace:*
-        version: link:../client-agent
       '@lictor/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -416,9 +406,6 @@ importers:
       '@lictor/base':
         specifier: workspace:*
         version: link:../base
-      '@lictor/client-agent':
-        specifier: workspace:*
-        version: link:../client-agent
       '@lictor/config':
         specifier: workspace:*
         version: link:../config
@@ -705,6 +692,10 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
+    devDependencies:
+      '@lictor/protocol':
+        specifier: workspace:*
+        version: link:../protocol
 
   packages/test-kit: {}
 
@@ -775,9 +766,6 @@ importers:
 
   packages/ui:
     devDependencies:
-      '@dagrejs/dagre':
-        specifier: 3.1.5
-        version: 3.1.5
       '@fontsource-variable/inter':
         specifier: 5.3.2
         version: 5.3.2
@@ -902,6 +890,9 @@ importers:
       '@lictor/sim':
         specifier: workspace:*
         version: link:../packages/sim
+      '@lictor/telemetry':
+        specifier: workspace:*
+        version: link:../packages/telemetry
       '@lictor/test-kit':
         specifier: workspace:*
         version: link:../packages/test-kit
@@ -1067,12 +1058,6 @@ packages:
 
   '@bufbuild/protobuf@2.17.0':
     resolution: {integrity: sha512-hcPkSz6D7MiTU/5VBBhK+kxaYDoOdQ6yJRFJ3kS8Nydp+VZXfg1vrpABKPNod8bXMufsVCmiUJVIKFzCzta4uw==}
-
-  '@dagrejs/dagre@3.1.5':
-    resolution: {integrity: sha512-KPbJ8C3/hnevW2itK2B9+xXd8lL6Z6zYqQiMWQ1syhSPSpjP//JOAGPz+jK2aJpfdc6JFAF8gAXIZEohacVJrw==}
-
-  '@dagrejs/graphlib@4.1.0':
-    resolution: {integrity: sha512-7oFU4fumrAOl2Rb2Gj9IjxYPyhZNqBd5upBVy/uYjQ3dRaPBccjmgvEeaWTAcFBemhFzUkv6EvPUhCiYrpZIpg==}
 
   '@emnapi/core@2.0.0-beta.2':
     resolution: {integrity: sha512-MzCVoWtcg4Pm2B3je5mMvYMvj3MmBKw+fU7vbsJc9/iT8ip6/eYIHo/Dsm/mr+wsHB6SEyJDuxB09Yy6r/8+4A==}
@@ -1688,9 +1673,6 @@ packages:
   '@tybys/wasm-util@0.10.5':
     resolution: {integrity: sha512-dOGOPxlaNV+G046mZzN+9C0dAcQZeSKcXiVaM0TYy/LM4ttTmgSBDxYfovcYI8Em3+eAbiAYpvWLOv8+ZVRJKA==}
 
-  '@types/aws4@1.11.6':
-    resolution: {integrity: sha512-5CnVUkHNyLGpD9AnOcK66YyP0qvIh6nhJJoeK8zSl5YKikUcUbdB7SlHevUYVqicgeh6j5AJa1qa/h08dSZHoA==}
-
   '@types/chai@5.2.3':
     resolution: {integrity: sha512-Mw558oeA9fFbv65/y4mHtXDs9bPnFMZAL/jxdPFUpOHHIXX91mcgEHbS5Lahr+pwZFR8A7GQleRWeI6cGFC2UA==}
 
@@ -2005,9 +1987,6 @@ packages:
   aws-ssl-profiles@1.1.2:
     resolution: {integrity: sha512-NZKeq9AfyQvEeNlN0zSYAaWrmBffJh3IELMZfRpJVWgrpEbtEpnjvzqBPf+mxoI287JohRDoa+/nsfqqiZmF6g==}
     engines: {node: '>= 6.0.0'}
-
-  aws4@1.13.2:
-    resolution: {integrity: sha512-lHe62zvbTB5eEABUVi/AwVh0ZKY9rMMDhmm+eeyuuUQbQ3+J+fONVQOZyj+DdrvD4BY33uYniyRJ4UJIaSKAfw==}
 
   axe-core@4.14.1:
     resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
@@ -3600,12 +3579,6 @@ snapshots:
 
   '@bufbuild/protobuf@2.17.0': {}
 
-  '@dagrejs/dagre@3.1.5':
-    dependencies:
-      '@dagrejs/graphlib': 4.1.0
-
-  '@dagrejs/graphlib@4.1.0': {}
-
   '@emnapi/core@2.0.0-beta.2':
     dependencies:
       '@emnapi/wasi-threads': 2.2.0
@@ -4068,10 +4041,6 @@ snapshots:
       tslib: 2.9.1
     optional: true
 
-  '@types/aws4@1.11.6':
-    dependencies:
-      '@types/node': 26.6.6
-
   '@types/chai@5.2.3':
     dependencies:
       '@types/deep-eql': 4.0.2
@@ -4347,8 +4316,6 @@ snapshots:
       fastq: 1.20.5
 
   aws-ssl-profiles@1.1.2: {}
-
-  aws4@1.13.2: {}
 
   axe-core@4.14.1: {}
 

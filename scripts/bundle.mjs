@@ -183,12 +183,12 @@ function filesBesideTheBundle() {
   const replacements = [
     [join('classic-level', 'binding.js'), '(__dirname)', "(require('node:path').join(import.meta.dirname, 'native', 'classic-level'))"],
     [join('mesh', 'src', 'regex.ts'), "('re2js') as", "('./re2js.cjs') as"],
-    [join('http', 'ui', 'site.ts'), '@lictor/ui/site/', './site/'],
+    [join('http', 'ui', 'app.ts'), '@lictor/ui/site/', './site/'],
   ];
   return {
     name: 'files-beside-the-bundle',
     transform: {
-      filter: { id: /(binding\.js|regex\.ts|site\.ts)$/ },
+      filter: { id: /(binding\.js|regex\.ts|app\.ts)$/ },
       handler(code, id) {
         const [, from, to] = replacements.find(([file]) => id.endsWith(file)) ?? [];
         return from === undefined ? null : replaceOnce(code, from, to);

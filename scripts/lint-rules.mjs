@@ -33,7 +33,10 @@ export default {
       "Import from the package's entry points. `/internal/testing` has what only tests need.",
       /'(?:\.\.\/)+(?:packages\/)?[\w-]+\/src\//,
     ),
-    'no-deprecated-import': banImports('Only the entry point of a package imports its deprecated names.', /'[^']*\/deprecated[^']*'/),
+    'no-deprecated-import': banImports(
+      'Only the entry point of a package imports its adapters for released names.',
+      /'[^']*\/(?:deprecated[^']*|released\.ts)'/,
+    ),
     'one-message-of': ban('Use `messageOf` or `toError` of @lictor/base.', {
       ConditionalExpression: /^(\w+) instanceof Error \? \1(?:\.message : String\(\1\)| : new Error\(String\(\1\)\))$/,
       MemberExpression: /^\(\w+ as Error\)\.message$/,

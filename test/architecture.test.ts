@@ -9,6 +9,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   'test-kit': [],
   base: [],
   protocol: [],
+  telemetry: [],
   pki: ['protocol'],
   cloud: ['protocol', 'pki'],
   mesh: ['protocol'],
@@ -19,14 +20,16 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   ui: ['protocol', 'mesh'],
   config: ['protocol', 'pki', 'mesh'],
   api: ['protocol', 'pki', 'mesh', 'xds', 'ui', 'config'],
-  'client-agent': ['protocol', 'pki', 'mesh', 'config', 'api'],
+  'client-agent': ['protocol', 'telemetry', 'pki', 'mesh', 'config', 'api'],
   traffic: ['protocol', 'pki', 'mesh'],
   sdk: ['protocol', 'pki', 'mesh', 'traffic'],
   proxy: ['protocol', 'pki', 'mesh', 'traffic', 'sdk'],
-  agent: ['protocol', 'pki', 'cloud', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
-  dataplane: ['protocol', 'pki', 'mesh', 'xds', 'api', 'client-agent', 'proxy'],
+  agent: ['protocol', 'telemetry', 'pki', 'cloud', 'mesh', 'gossip', 'server', 'xds', 'config', 'api', 'client-agent'],
+  dataplane: ['protocol', 'telemetry', 'pki', 'mesh', 'xds', 'api', 'proxy'],
   kubernetes: ['protocol', 'pki', 'mesh', 'sdk'],
-  cli: ['protocol', 'pki', 'cloud', 'mesh', 'server', 'xds', 'config', 'client-agent', 'agent', 'dataplane', 'proxy', 'sdk', 'kubernetes'],
+  migrate: ['protocol', 'mesh', 'config', 'sdk'],
+  dev: ['protocol', 'telemetry', 'pki', 'mesh', 'config', 'agent', 'sdk', 'proxy'],
+  cli: 'protocol telemetry pki cloud mesh server xds config client-agent agent dataplane proxy sdk kubernetes migrate dev'.split(' '),
   conformance: ['test-kit', 'protocol', 'sdk'],
   bench: ['test-kit', 'protocol', 'sdk', 'pki', 'proxy', 'server', 'xds'],
   sim: ['protocol', 'pki', 'raft', 'server', 'config', 'client-agent', 'test-kit'],
@@ -84,15 +87,15 @@ const FOLDER_ORDER: Readonly<Record<string, string>> = {
   raft: 'core driver storage transport',
   gossip: 'swim wire keyring serf driver',
   config: 'tls sockaddr options source build',
-  api: 'contracts kept threads proxy-streams listen dns grpc xds grpc-api http',
+  api: 'contracts cache threads proxy-streams dns grpc xds grpc-api http',
   'client-agent': `telemetry acl cache leaf local checks services proxy-snapshot observed-traffic events remote-exec membership coordinates servers
     auto-encrypt anti-entropy lifecycle`,
   xds: 'proto resources extensions observed-traffic bootstrap ads',
-  traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime',
+  traffic: 'counters identity registry balancer relay tls http http1 http2 inbound outbound edge runtime deprecated',
   proxy: 'sockets control-plane config authz tunnel observe upstream inbound runtime gateway expose transparent threads node',
   kubernetes: 'api common certificates webhook inject identity pods resources gateway sync install diagnose',
   ui: 'text api components views',
-  cli: 'framework threads loader text completion snapshot migrate commands',
+  cli: 'framework threads loader text completion snapshot commands',
 };
 
 /** What pure code must not use, and what to use instead. */
@@ -221,7 +224,7 @@ describe('the command agent', () => {
 
 describe('cloud', () => {
   it('loads the AWS SDK only on demand', () => {
-    const staticImport = /^(?:import|export) (?!type )[^;]*from '(?:@aws-sdk\/|@smithy\/|aws4'|\.[^']*\/sdk\.ts')/m;
+    const staticImport = /^(?:import|export) (?!type )[^;]*from '(?:@aws-sdk\/|@smithy\/|\.[^']*\/sdk\.ts')/m;
     const importers = production.filter(({ packageName, text }) => packageName === 'cloud' && staticImport.test(text));
     expect(importers.map(({ path }) => path)).toEqual(['packages/cloud/src/aws/sdk.ts']);
   });

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
@@ -12,13 +12,10 @@ interface Source {
 }
 
 const sources: readonly Source[] = ['packages', 'test', 'scripts'].flatMap((folder) =>
-  readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-    .map((name) => join(folder, name))
-    .filter((path) => /\.(?:tsx?|[cm]js)$/.test(path) && !/(?:^|\/)(?:node_modules|dist)\//.test(path))
-    .map((path) => {
-      const text = readFileSync(join(ROOT, path), 'utf8');
-      return { path, text, comments: commentsOf(text) };
-    }),
+  globSync(`${folder}/**/*.{ts,tsx,cjs,mjs}`, { cwd: ROOT, exclude: ['**/node_modules', '**/dist'] }).map((path) => {
+    const text = readFileSync(join(ROOT, path), 'utf8');
+    return { path, text, comments: commentsOf(text) };
+  }),
 );
 const names = new Set(sources.map(({ path }) => basename(path)));
 
@@ -53,9 +50,11 @@ describe('an exported name', () => {
     const places = new Map<string, string[]>();
     for (const { path, text } of sources) {
       if (!path.startsWith('packages/') || /\.test\.ts$|\/testing\/|\/scripts\//.test(path)) continue;
-      for (const [, name = ''] of text.matchAll(exported)) {
+      // An adapter has the name of what it adapts, and a function may have several signatures.
+      if (/\/(?:released|deprecated)\b/.test(path)) continue;
+      for (const name of new Set(Array.from(text.matchAll(exported), ([, each = '']) => each))) {
         // A module that is loaded by its path has the same entry as its siblings.
-        if (name === 'command' || name === 'routes') continue;
+        if (name === 'command' || name === 'routes' || (name.endsWith('Command') && path.includes('/cli/src/commands/'))) continue;
         const key = `${packageOf(path)}: ${name}`;
         places.set(key, [...(places.get(key) ?? []), path]);
       }

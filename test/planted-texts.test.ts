@@ -4,7 +4,7 @@ import { PLANTED_BUGS as GOSSIP_BUGS, PLANTED_SERF_BUGS } from '@lictor/gossip/i
 import { PLANTED_BUGS as RAFT_BUGS, PLANTED_DRIVER_BUGS } from '@lictor/raft/internal/testing';
 import { PLANTED_BUGS as SERVER_BUGS } from '@lictor/sim';
 import { describe, expect, it } from 'vitest';
-import { ALL_BUGS as KEPT_ANSWER_BUGS } from './kept-answers/planted-bugs.ts';
+import { ALL_BUGS as KEPT_ANSWER_BUGS } from './response-cache/planted-bugs.ts';
 
 const PACKAGES = join(import.meta.dirname, '../packages');
 

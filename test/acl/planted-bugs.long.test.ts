@@ -1,7 +1,7 @@
 import { sampleOf } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { environmentWith, MATRIX_BUGS } from '../kept-answers/planted-bugs.ts';
-import { ROOT_TOKEN, Users } from '../kept-answers/trials.ts';
+import { environmentWith, MATRIX_BUGS } from '../response-cache/planted-bugs.ts';
+import { ROOT_TOKEN, Users } from '../response-cache/trials.ts';
 import { storeTrials } from './matrix/data.ts';
 import { TrialRunner } from './matrix/runner.ts';
 

@@ -2,7 +2,7 @@ import { seededRandom } from '@lictor/base';
 import { checkHistory } from '@lictor/conformance';
 import { sampleOf } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { environmentWith, HISTORY_BUGS } from '../kept-answers/planted-bugs.ts';
+import { environmentWith, HISTORY_BUGS } from '../response-cache/planted-bugs.ts';
 import { until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';
 import { HistoryLoad } from './support/load.ts';

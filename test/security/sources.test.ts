@@ -64,9 +64,9 @@ describe('input never becomes a program (CVE-2021-41803, Istio CVE-2026-39350)',
       pattern: /\bexecSync\(|from 'node:child_process'/,
       allowed: {
         'packages/cli/src/framework/child-process.ts': 'lock, watch and maint run what the person at the terminal names',
-        'packages/cli/src/commands/dev/processes.ts': "the commands of a developer's own project file, and a constant script",
-        'packages/cli/src/commands/connect/envoy/binary.ts': 'execFile of Envoy with --version',
-        'packages/cli/src/commands/connect/envoy/launch.ts': 'a constant script for the shell, with all paths as its arguments',
+        'packages/dev/src/processes.ts': "the commands of a developer's own project file, and a constant script",
+        'packages/cli/src/commands/connect/envoy/launch.ts':
+          'execFile of Envoy with --version, and a constant script for the shell with all paths as its arguments',
         'packages/cli/src/commands/proxy/handover/successor.ts': "spawn of the process's own command line",
         'packages/base/src/system/program-output.ts': 'execFile of the program that exec= or a kubeconfig names',
         'packages/cli/src/framework/browser.ts': 'spawn of the browser with one http or https URL as its argument',

@@ -15,8 +15,8 @@ export function exportEntries(): string[] {
       readonly private?: boolean;
       readonly exports: Readonly<Record<string, { readonly 'lictor-source': string }>>;
     };
-    // `@lictor/base`, `@lictor/cloud` and `@lictor/kubernetes` are installed with the other packages, but are wholly internal.
-    if (manifest.private === true || ['base', 'cloud', 'kubernetes'].includes(folder)) return [];
+    // These packages are installed with the others, but are wholly internal.
+    if (manifest.private === true || ['base', 'cloud', 'dev', 'kubernetes', 'migrate', 'telemetry'].includes(folder)) return [];
     // A pattern stands for files that are no modules.
     const modules = Object.entries(manifest.exports).filter(([entry]) => !entry.includes('*'));
     return modules.flatMap(([entry, { 'lictor-source': source }]) =>

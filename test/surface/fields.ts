@@ -34,12 +34,7 @@ const WRITTEN: Readonly<Record<string, schema.Schema<unknown>>> = {
 /** Returns the fields of definitions, config entries and requests, such as `service Connect.SidecarService.Port`. */
 export function fieldEntries(): string[] {
   const entries = Object.entries(WRITTEN).flatMap(([name, written]) => fieldsOf(schema.typeOf(written)).map((path) => `${name} ${path}`));
-  for (const [kind, definition] of KINDS) {
-    definition.read((entry) => {
-      entries.push(...fieldsOf(schema.typeOf(entry)).map((path) => `${kind} ${path}`));
-      return entry.zero();
-    });
-  }
+  for (const [kind, { type }] of KINDS) entries.push(...fieldsOf(type).map((path) => `${kind} ${path}`));
   return entries;
 }
 

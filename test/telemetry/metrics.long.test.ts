@@ -79,7 +79,7 @@ describe("the metrics that Consul's dashboards select", { timeout: 90_000 }, () 
     expect(await scrape(client)).toContain('consul_client_api_catalog_nodes{node="client"} 2\n');
   });
 
-  it('count kept answers like any other', async () => {
+  it('count cached answers like any other', async () => {
     for (let count = 0; count < 10; count++) await ask(server, 'catalog/service/consul');
     const text = await scrape(server);
     expect(text).toContain('consul_catalog_service_query{service="consul"} 10\n');

@@ -1,6 +1,6 @@
 import { canMoveSockets } from '@lictor/base/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ROOT_TOKEN, Users } from '../kept-answers/trials.ts';
+import { ROOT_TOKEN, Users } from '../response-cache/trials.ts';
 import { until } from '../support/process.ts';
 
 const ELSEWHERE = '429 rate limit exceeded, try again later or against a different server';

@@ -12,6 +12,7 @@ export * from './ports/clock.ts';
 export * from './ports/logger.ts';
 export * from './ports/metrics.ts';
 export * from './ports/random.ts';
+export * from './printable.ts';
 export { canonicalJson, sameFields, sameValue } from './same-value.ts';
 export { isShortage } from './shortage.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, shareSteps, type Steps } from './steps.ts';

@@ -14,4 +14,3 @@ export { ApiAuditLog } from './telemetry/audit-log.ts';
 export { LogFileNames } from './telemetry/log-file-names.ts';
 export { createLogHub, createStreamWriter } from './telemetry/log-output.ts';
 export { startMetrics } from './telemetry/runtime.ts';
-export { LogHub, type LogHubOptions } from '@lictor/telemetry';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatUuid, type Random, randomUuid } from '@lictor/base';
+import { errorCodeOf, formatUuid, type Random, randomUuid } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { decodeInputText, InputError } from '@lictor/protocol/internal';
 
@@ -36,7 +36,7 @@ function readStored(file: string): string | undefined {
     if (UUID.test(stored)) return stored;
     throw new InputError('the node id is invalid: must be a UUID', { file });
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    if (errorCodeOf(error) === 'ENOENT') return undefined;
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { errorCodeOf } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { decodeInputText } from '@lictor/protocol/internal';
 import { ConfigFileError } from './files.ts';
@@ -38,7 +39,7 @@ function attempt<T>(action: () => T): T {
   try {
     return action();
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    const code = errorCodeOf(error) ?? '';
     throw new ConfigFileError(GO_TEXT[code] ?? (code || String(error)), { cause: error });
   }
 }

@@ -1,5 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { parseArgs } from 'node:util';
+import { errorCodeOf } from '@lictor/base';
 import { compareJson } from './replay/compare-json.ts';
 import { printReport, type RowResult } from './replay/deviations.ts';
 import { readRecorded } from './replay/recorded.ts';
@@ -32,7 +33,7 @@ async function ask(resolver: Resolver, query: string): Promise<Asked> {
   try {
     return { answer: withoutType(await resolver.resolve(name, type), type) };
   } catch (error) {
-    return { code: error instanceof Error && 'code' in error ? String(error.code) : String(error) };
+    return { code: errorCodeOf(error) ?? String(error) };
   }
 }
 

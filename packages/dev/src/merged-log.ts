@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { printable } from '@lictor/base';
 import type { DevIo } from './host.ts';
 
 /** The name in front of the lines that concern the mesh and the project. */
@@ -64,9 +65,4 @@ export class MergedLog {
     if (parts.length === 1) return plain(line);
     return `${parts.map((part, position) => (position % 2 === 1 ? part : plain(part))).join('')}\x1b[0m`;
   }
-}
-
-/** Replaces the characters that could control a terminal or reorder its text with a space. It is for text from untrusted sources. */
-function printable(text: string): string {
-  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ');
 }

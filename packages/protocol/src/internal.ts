@@ -1,7 +1,9 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
+export * from './api/certificate-life.ts';
 export * from './api/index.ts';
 export * from './api/proxy-service.ts';
 export { applyChange, changeBetween, SNAPSHOT_HEARTBEAT_MS } from './api/proxy-snapshot-change.ts';
+export { createSidecarLookup } from './api/sidecars.ts';
 export { closestTo } from './encoding/closest.ts';
 export { adviseDuration, explainDuration, formatDuration, parseDuration } from './encoding/duration.ts';
 export { foldKey } from './encoding/fold-key.ts';

@@ -14,6 +14,6 @@ export type { ConfigSource, ProxyDeps, ProxyOptions } from './options.ts';
 export { createHostedProxy, createProxy, type HostedProxy, type Proxy } from './proxy.ts';
 export { containFault } from './runtime/faults.ts';
 export { type ListeningSockets, OWN_SOCKETS } from './sockets/listening-sockets.ts';
-export { SocketKeeper } from './sockets/handover-sockets.ts';
+export { HandoverSockets } from './sockets/handover-sockets.ts';
 export { ProxyThreads } from './threads/proxy-threads.ts';
 export { serveReplicas } from './threads/replica.ts';

@@ -1,4 +1,4 @@
-import { messageOf } from '@lictor/base';
+import { errorCodeOf, messageOf } from '@lictor/base';
 import { malformedAnswerText } from '@lictor/base/system';
 import { describeHandshakeError } from '@lictor/pki/tls';
 import type { Address } from './address.ts';
@@ -51,5 +51,5 @@ export function isConnectFailure(error: unknown): boolean {
 }
 
 export function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : '';
+  return errorCodeOf(error) ?? '';
 }

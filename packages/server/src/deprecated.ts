@@ -74,4 +74,4 @@ export type {
   NodeDirectory,
   /** @deprecated Use `ServerDeps`. */
   ServerDeps as ServerPorts,
-} from './public.ts';
+} from './released.ts';

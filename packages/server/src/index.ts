@@ -16,7 +16,7 @@ export {
   type ServerConfig,
   type ServerConfigOverrides,
   type ServerDeps,
-} from './public.ts';
+} from './released.ts';
 export type { TokenAuthorizer, TokenResolver } from './rpc/tokens.ts';
 export type { SnapshotDestination, SnapshotPlan } from './snapshot-schedule/types.ts';
 export * from './deprecated.ts';

@@ -41,4 +41,4 @@ export { kvTable, sessionsTable } from './state/tables/kv.ts';
 export { servicesTable } from './state/tables/catalog.ts';
 export * from './deprecated-internal.ts';
 // The agent's `ServerTiming` passes a deprecated option on.
-export { completeOverrides as createServerConfig, type ServerConfigOverrides } from './public.ts';
+export { completeOverrides as createServerConfig, type ServerConfigOverrides } from './released.ts';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { loadAgentConfig, startProcessAgent } from '@lictor/agent/internal';
 import { systemClock } from '@lictor/base/system';
-import { LogHub } from '@lictor/client-agent/internal';
 import { NOTHING_REQUESTED, systemLoadEnvironment } from '@lictor/config/internal';
 import { NO_TOKEN, type ProxySnapshot } from '@lictor/protocol/internal';
+import { LogHub } from '@lictor/telemetry';
 import type { TestAgent } from '../../support/agent.ts';
 import { freePorts } from '../../support/process.ts';
 

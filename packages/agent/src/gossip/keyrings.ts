@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Logger, messageOf } from '@lictor/base';
+import { errorCodeOf, type Logger, messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
@@ -95,7 +95,7 @@ function parse(text: string): readonly string[] | undefined {
 }
 
 function isMissing(thrown: unknown): boolean {
-  return thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT';
+  return errorCodeOf(thrown) === 'ENOENT';
 }
 
 function unreadable(path: string, why: unknown): LictorError {

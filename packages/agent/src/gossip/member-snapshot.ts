@@ -1,6 +1,6 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Clock, isObject, type Logger, type Timer } from '@lictor/base';
+import { type Clock, errorCodeOf, isObject, type Logger, type Timer } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { maybeParseJson } from '../json.ts';
 
@@ -100,7 +100,7 @@ export class MemberSnapshot {
     try {
       return readEnd(this.#path, MAX_READ_BYTES);
     } catch (error) {
-      const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+      const isMissing = errorCodeOf(error) === 'ENOENT';
       if (!isMissing) this.#deps.logger.warn('the known members could not be read', { file: this.#path, error });
       return '';
     }

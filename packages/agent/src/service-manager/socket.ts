@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { messageOf } from '@lictor/base';
+import { errorCodeOf, messageOf } from '@lictor/base';
 import { MAX_SOCKET_NAME_BYTES, UnixDatagramSocket } from '@lictor/base/system';
 
 /** The datagram socket that a service manager names in NOTIFY_SOCKET. */
@@ -82,7 +82,7 @@ export async function sendBySystemdNotify(socketName: string, message: string): 
   try {
     await promisify(execFile)('systemd-notify', message.split('\n'), { env, timeout: SYSTEMD_NOTIFY_TIMEOUT_MS });
   } catch (error) {
-    const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+    const isMissing = errorCodeOf(error) === 'ENOENT';
     throw isMissing ? new Error('there is no systemd-notify on the path') : error;
   }
 }

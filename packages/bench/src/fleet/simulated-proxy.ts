@@ -8,7 +8,7 @@ import {
   type ResourceKind,
   type Resources,
 } from '@lictor/xds/internal';
-import { connectGrpc, DELTA_ADS, framed, RawCall } from './raw-grpc.ts';
+import { connectGrpc, DELTA_ADS, framed, RawCall } from '../load/raw-grpc.ts';
 
 const REQUEST = 'envoy.service.discovery.v3.DeltaDiscoveryRequest';
 const RESPONSE = 'envoy.service.discovery.v3.DeltaDiscoveryResponse';

@@ -1,7 +1,7 @@
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { framed } from '../fleet/raw-grpc.ts';
+import { framed } from './raw-grpc.ts';
 import type { CallersOptions } from './callers.ts';
 import { httpCall, httpLoad } from './http-load.ts';
 import { createHttp2Application, type Http2Exchange, http2Load } from './http2-load.ts';

@@ -1,5 +1,4 @@
 import { ok } from 'node:assert';
-import { join } from 'node:path';
 import { freePorts } from '@lictor/base/testing';
 import { AGENT_PORTS, until } from '@lictor/test-kit';
 import { BenchAgent } from './agent.ts';

@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { messageOf } from '@lictor/base';
-import { InputError, decodeInputText } from '@lictor/protocol/internal';
+import { errorCodeOf, messageOf } from '@lictor/base';
+import { decodeInputText, InputError } from '@lictor/protocol/internal';
 import type { Io } from './io.ts';
 
 /** Reads the data that an argument contains, or names as `@file`, or `-` for standard input. @throws Error with Consul's text */
@@ -45,12 +45,12 @@ async function readInputFile(path: string, io: Io): Promise<Uint8Array> {
 
 /** Describes a failed file operation as Go does: `open nofile: no such file or directory`. */
 export function goFileError(operation: string, path: string, error: unknown): string {
-  const isFolder = error instanceof Error && 'code' in error && error.code === 'EISDIR';
+  const isFolder = errorCodeOf(error) === 'EISDIR';
   return `${isFolder ? 'read' : operation} ${path}: ${fileErrorReason(error)}`;
 }
 
 function fileErrorReason(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? error.code : '';
+  const code = errorCodeOf(error) ?? '';
   const texts: Readonly<Record<string, string>> = {
     ENOENT: 'no such file or directory',
     EACCES: 'permission denied',

@@ -39,7 +39,7 @@ export interface KeyManagerDeps {
   readonly alive: () => readonly string[];
   readonly onChanged: ((keys: readonly Secret[]) => void) | undefined;
   /** Whether outgoing messages are encrypted when there are keys. */
-  readonly encryptsOutgoing: boolean;
+  readonly encryptsOutgoing?: boolean;
 }
 
 /** The number of silent members that one repeated query names. No more names of 128 bytes fit into a query of 1024 bytes. */
@@ -116,7 +116,7 @@ export class KeyManager {
 
   #perform(operation: string, payload: Uint8Array): Answer {
     if (!this.isEncrypted) return { error: operation === 'list' ? NO_KEYS : NO_KEYRING };
-    if (operation === 'list' && !this.#deps.encryptsOutgoing) return { error: NOT_ENCRYPTED };
+    if (operation === 'list' && this.#deps.encryptsOutgoing === false) return { error: NOT_ENCRYPTED };
     try {
       const key = new Secret(new TextDecoder().decode(payload));
       if (operation === 'list') return { keys: this.#ring.keys().map((each) => each.reveal()) };
@@ -134,7 +134,7 @@ export class KeyManager {
   async #change(operation: Operation, key: Secret, options: KeyOptions): Promise<KeyResult> {
     decodeKey(key);
     if (!this.isEncrypted) return this.#refused(NO_KEYRING);
-    if (!this.#deps.encryptsOutgoing) return this.#refused(NOT_ENCRYPTED);
+    if (this.#deps.encryptsOutgoing === false) return this.#refused(NOT_ENCRYPTED);
     return this.#ask(operation, new TextEncoder().encode(key.reveal()), options);
   }
 

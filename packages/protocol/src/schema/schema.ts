@@ -42,6 +42,10 @@ export type Immutable<T> = T extends Uint8Array ? T : T extends object ? { reado
 export interface DecodeOptions {
   /** `error` collects unknown keys into one DecodeError, as config files and config entries do; `ignore` is Go's JSON default. */
   readonly unknownKeys?: 'ignore' | 'error';
+  /** Go's name of the whole value's struct in error texts, such as `structs.RegisterRequest`. */
+  readonly goType?: string | undefined;
+  /** Go's name of the struct before a field: `.Alias` in `Go struct field .Alias.Port`. */
+  readonly goStruct?: string | undefined;
   /**
    * Accepts one scalar type for another and one value for a list, like mapstructure's weak decoding. With a `source`, it does so only where
    * the spelling leaves no doubt. Default: false.
@@ -130,8 +134,10 @@ export function mismatch(context: DecodeContext, value: unknown, goType: string)
   if (context.options.source !== undefined) {
     return new DecodeError(context.path, `expected ${describeType(goType)}, got ${describeKind(value)}${explainText(value, goType)}`);
   }
-  const where = context.path.length === 0 ? 'Go value' : `Go struct field .${context.path.join('.')}`;
-  return new DecodeError(context.path, `json: cannot unmarshal ${jsonKind(value)} into ${where} of type ${goType}`);
+  const { path, options } = context;
+  const where = path.length === 0 ? 'Go value' : `Go struct field ${options.goStruct ?? ''}.${path.join('.')}`;
+  const type = path.length === 0 && goType === 'struct' ? (options.goType ?? goType) : goType;
+  return new DecodeError(path, `json: cannot unmarshal ${jsonKind(value)} into ${where} of type ${type}`);
 }
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {

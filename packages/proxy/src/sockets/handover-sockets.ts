@@ -18,7 +18,7 @@ export type TakeSocket = (key: string) => Promise<object | undefined>;
  *
  * A socket's key names its proxy as well as its address. When two proxies want one address, it stays with the one that has it.
  */
-export class SocketKeeper {
+export class HandoverSockets {
   readonly #servers = new Map<string, Server>();
   #take: TakeSocket | undefined;
   #isReplaced = false;

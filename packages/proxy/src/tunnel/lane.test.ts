@@ -239,10 +239,10 @@ describe('a lane whose caller breaks the protocol', () => {
     ['piece without credit', times(1100, frame(FRAME.piece, 1))],
     ['leave without a piece', times(2, frame(FRAME.leave, 1))],
     ['credit for bytes that were not sent', frame(FRAME.credit, 1, Buffer.from([0, 1, 0, 0]))],
-    ['seat 1 is not new', frame(FRAME.join, 1, Buffer.from([1]))],
+    ['stream 1 is not new', frame(FRAME.join, 1, Buffer.from([1]))],
     ['unexpected frame of type 9', frame(FRAME.hello, 0)],
     ['unexpected frame of type 1', encodeFrame(FRAME.open, 'socat')],
-    ['without a seat', encodeFrame(FRAME.piece, 'x')],
+    ['without a stream number', encodeFrame(FRAME.piece, 'x')],
     ['data frame in a lane', encodeFrame(FRAME.data, 'x')],
     ['detour frame in a lane', encodeFrame(FRAME.detour)],
   ])('is closed with "%s"', async (reason, bytes) => {

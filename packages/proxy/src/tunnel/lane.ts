@@ -184,7 +184,7 @@ export class Lane {
 
   #onFrame(type: FrameType, frame: Buffer): void {
     if (this.#isClosed) return;
-    if (frame.length < STREAM_NUMBER_BYTES) refuse(`frame of type ${type} without a seat`);
+    if (frame.length < STREAM_NUMBER_BYTES) refuse(`frame of type ${type} without a stream number`);
     const number = frame.readUInt32BE(0);
     const payload = frame.subarray(STREAM_NUMBER_BYTES);
     const stream = this.#streams.get(number);
@@ -198,7 +198,7 @@ export class Lane {
   }
 
   #onJoin(number: number, ticket: string): void {
-    if (number <= this.#lastNumber) refuse(`seat ${number} is not new`);
+    if (number <= this.#lastNumber) refuse(`stream ${number} is not new`);
     this.#lastNumber = number;
     const stream = this.#events.onJoin?.(ticket);
     if (stream === undefined) return;

@@ -1,5 +1,5 @@
-// oxlint-disable-next-line lictor/one-time-slicer -- The applier charges the slicer's budget, and waits only when that is used up.
 import { setImmediate as immediately } from 'node:timers';
+// oxlint-disable-next-line lictor/one-time-slicer -- The applier charges the slicer's budget, and waits only when that is used up.
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '@lictor/base';
 import { type TurnBudget, turnBudgetOf } from '@lictor/base/system';

@@ -107,7 +107,7 @@ describe('a server', () => {
 
   it('stops for good when its term has a second leader, even if its transport cannot be stopped', async () => {
     cluster = new Cluster(['a']);
-    changeTransports(({ stop }) => ({ stop: vi.fn(stop).mockRejectedValueOnce(new Error('stuck')) }));
+    changeTransports((real) => ({ stop: vi.fn(real.stop.bind(real)).mockRejectedValueOnce(new Error('stuck')) }));
     await startSoleVoter();
     const { term } = cluster.node('a').status();
     cluster.network.transportOf('b').send({ type: 'heartbeat', from: 'b', to: 'a', term, commit: 0, round: 1 });
@@ -128,7 +128,7 @@ describe('a snapshot for a new server', () => {
 
   it('is sent again after the transport has thrown', async () => {
     cluster = new Cluster(['a', 'b'], { trailingEntries: 0 });
-    changeTransports(({ sendSnapshot }) => ({ sendSnapshot: vi.fn(sendSnapshot).mockRejectedValueOnce(new Error('reset')) }));
+    changeTransports((real) => ({ sendSnapshot: vi.fn(real.sendSnapshot.bind(real)).mockRejectedValueOnce(new Error('reset')) }));
     await addLearner();
     await cluster.untilAllHave(['one']);
     const warning = cluster.logger.lines.find(({ message }) => message === 'a snapshot could not be delivered');

@@ -1,5 +1,5 @@
 import { sleep } from '@lictor/base';
-import { LictorClient } from '../client.ts';
+import type { LictorClient } from '../client.ts';
 import { isRetryable } from '../errors.ts';
 import type { QueryOptions } from '../query.ts';
 import { MONITOR_RETRY_MS, SESSION_TTL_MS, WAIT_MS } from './constants.ts';
@@ -81,7 +81,11 @@ export class Contender {
     const { session, released } = this.#holding;
     this.#holding = undefined;
     released.abort();
-    await giveUp(session.id).finally(() => session.end());
+    try {
+      await giveUp(session.id);
+    } finally {
+      await session.end();
+    }
   }
 
   /** Repeats attempts until one succeeds. Returns false when `signal` is aborted or, with `tryOnce`, the time has passed. */

@@ -27,7 +27,8 @@ function start(storage?: RaftStorage): Promise<TestServer> {
 }
 
 async function expectDataAndStop(server: TestServer): Promise<void> {
-  const { value } = await server.direct.call('KVS.Get', { key: 'a' }, { query: { consistency: 'stale' } }).finally(() => server.stop());
+  const { value } = await server.direct.call('KVS.Get', { key: 'a' }, { query: { consistency: 'stale' } });
+  await server.stop();
   expect(value?.Key).toBe('a');
 }
 

@@ -33,7 +33,7 @@ export class ReadValidity implements Validity {
   readonly #deps: ReadValidityDeps;
   readonly #stamp: Stamp;
   readonly #token: Secret | undefined;
-  readonly #rights: IndexedAuthorizer | undefined;
+  readonly #permissions: IndexedAuthorizer | undefined;
   readonly #query: QueryOptions;
   readonly #knownLeader: boolean;
 
@@ -41,7 +41,7 @@ export class ReadValidity implements Validity {
     this.#deps = deps;
     this.#stamp = deps.store.changeClock.stamp(dependencies);
     this.#token = token;
-    this.#rights = token && resolveAuthorizer(token, deps.tokens, deps.store);
+    this.#permissions = token && resolveAuthorizer(token, deps.tokens, deps.store);
     this.#query = query;
     this.#knownLeader = knownLeader;
   }
@@ -78,19 +78,19 @@ export class ReadValidity implements Validity {
     // A follower that is catching up forwards its stale reads.
     if (consensus.isCatchingUp) return false;
     if (this.#knownLeader !== (consensus.leaderAddress !== '')) return false;
-    if (this.#token !== undefined && !this.#hasSameRights(this.#token)) return false;
+    if (this.#token !== undefined && !this.#hasSamePermissions(this.#token)) return false;
     if (isCounted) metrics.incrCounter('rpc.query');
     return true;
   }
 
-  #hasSameRights(token: Secret): boolean {
+  #hasSamePermissions(token: Secret): boolean {
     const { store, tokens } = this.#deps;
     // Errors are left to the read that replaces the answer, which meets them too and reports them.
     const preparing = tokens.prepare?.(token, undefined)?.catch(() => undefined);
     if (preparing !== undefined) return false;
     try {
       const { authorizer, index } = resolveAuthorizer(token, tokens, store);
-      return authorizer === this.#rights?.authorizer && index === this.#rights.index;
+      return authorizer === this.#permissions?.authorizer && index === this.#permissions.index;
     } catch {
       return false;
     }

@@ -46,7 +46,7 @@ export function encodeRequest(
   if (method.length > MAX_METHOD_LENGTH) throw new UnknownMethodError(method);
   // A callee that cannot decode a request ends the stream with all its calls, and released ones decode only this many levels.
   if (isDeeperThan(request, MAX_ENTRY_DEPTH - 1)) throw new LictorError('invalid-argument', 'a value is nested too deeply');
-  // The wish for updates is a member of the query, where earlier releases ignore it.
+  // The request for updates is a member of the query, where earlier releases ignore it.
   const rest = [
     token === undefined ? null : token.reveal(),
     datacenter ?? '',

@@ -1,5 +1,5 @@
 import type { Decision, ExplainedDecision } from '@lictor/mesh/internal';
-import type * as api from '@lictor/protocol';
+import type * as api from '@lictor/protocol/internal';
 import {
   ACL_ACCESSES,
   ACL_RESOURCES,

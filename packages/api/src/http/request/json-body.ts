@@ -67,10 +67,11 @@ function hasProtoKey(value: unknown): boolean {
 
 export function decodeJson<T>(value: unknown, as: schema.Schema<T>, options: JsonBodyOptions, fail: (reason: string) => LictorError): T {
   try {
-    return decode(as, value, options.allowUnknownKeys ? {} : { unknownKeys: 'error' });
+    const { goType, goStruct, allowUnknownKeys } = options;
+    return decode(as, value, { goType, goStruct, unknownKeys: allowUnknownKeys ? 'ignore' : 'error' });
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    if (error.unknownKeys.length === 0) throw fail(inGoWords(error, options));
+    if (error.unknownKeys.length === 0) throw fail(error.message);
     const { emptyKeys, ...others } = options;
     if (emptyKeys === undefined) {
       const unknownKey = error.unknownKeys.map(lastSegment).find((key) => !includesKey(options.ignoredKeys ?? [], key));
@@ -98,12 +99,6 @@ function withoutEmpty(value: unknown, keys: readonly string[]): unknown {
 
 export function decodeFailed(reason: string): LictorError {
   return new LictorError('invalid-argument', `Request decode failed: ${reason}`);
-}
-
-function inGoWords(error: DecodeError, options: JsonBodyOptions): string {
-  if (error.path === '' && options.goType !== undefined)
-    return error.message.replace(/ of type struct$/, () => ` of type ${options.goType}`);
-  return error.message.replace('Go struct field .', () => `Go struct field ${options.goStruct ?? ''}.`);
 }
 
 function lastSegment(path: string): string {

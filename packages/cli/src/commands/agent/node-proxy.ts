@@ -37,7 +37,7 @@ export class AgentNodeProxy {
     const { except = [], adminAddress = '' } = agent.config().nodeProxy ?? {};
     const connections = new SharedConnections(apiForProxies(agent.config()));
     const registrations = {
-      ...registrationsAt(connections, ({ ID }) => agent.registrationToken?.(ID)),
+      ...registrationsAt(connections, ({ ID }) => agent.registrationToken(ID)),
       list: async () => [...agent.services.list().values()].filter(({ Kind }) => Kind !== ''),
       isGone: async () => true,
     };

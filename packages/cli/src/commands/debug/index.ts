@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { printable } from '@lictor/base';
 import { formatDuration, Secret } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../../framework/command.ts';
@@ -6,7 +7,6 @@ import { withDeadline } from '../../framework/deadline.ts';
 import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { clientConfig } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
-import { printable } from '../../text/printable.ts';
 import { ARCHIVE_EXTENSION, Bundle, timeInName } from './bundle.ts';
 import { ANSWER_TIMEOUT_MS, type Capture, runCapture } from './capture.ts';
 import { readPastLog } from './past-log.ts';

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { escapeUnprintable, printable } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import {
   diagnose,
@@ -16,7 +17,6 @@ import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
 import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { escapeUnprintable, printable } from '../../text/printable.ts';
 
 /** The severities that fail the command, by the value of -fail-on. */
 const FAILING: ReadonlyMap<string, readonly DoctorFinding['Severity'][]> = new Map([

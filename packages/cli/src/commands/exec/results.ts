@@ -1,8 +1,8 @@
+import { printable } from '@lictor/base';
 import { EXEC_KEYS, type ExecReport, parseExecKey } from '@lictor/protocol/internal';
 import { type LictorClient, watch } from '@lictor/sdk';
 import { EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { type Io, print, printError, waitForReader } from '../../framework/io.ts';
-import { printable } from '../../text/printable.ts';
 
 export interface FollowOptions {
   /** The time without news after which the job counts as ended. */

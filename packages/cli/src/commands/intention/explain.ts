@@ -1,3 +1,4 @@
+import { printable } from '@lictor/base';
 import {
   type CanonicalRequest,
   compareIntentions,
@@ -16,7 +17,6 @@ import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { printable } from '../../text/printable.ts';
 import { formatIntention } from './shared.ts';
 
 interface Explanation {

@@ -1,4 +1,4 @@
-import { isObject } from '@lictor/base';
+import { escapeUnprintable, isObject, printable } from '@lictor/base';
 import {
   formatDuration,
   type IntentionSuggestion,
@@ -14,7 +14,6 @@ import { hiddenOf } from '../../framework/hidden.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { addIntention, callerName } from './shared.ts';
 
 const PAIR_COLUMNS = ['Source', 'Destination', 'Calls', 'First seen', 'Last seen'];

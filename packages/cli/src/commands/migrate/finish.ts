@@ -1,8 +1,8 @@
+import { printable } from '@lictor/base';
 import { type Cluster, findServingNodes, removeMigrationState } from '@lictor/migrate';
 import { defineApiCommand, limitArguments, withErrorPrefix } from '../../framework/command.ts';
 import { booleanFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { printable } from '../../text/printable.ts';
 import { connectToConsul, consulFlags } from './consul-flags.ts';
 
 const SHOWN_NODES = 10;

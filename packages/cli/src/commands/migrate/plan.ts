@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { agentEnvironment } from '@lictor/agent/internal';
+import { escapeUnprintable, printable } from '@lictor/base';
 import { assessFiles, assessInventory, type PlanFinding, readInventory, VERDICTS } from '@lictor/migrate';
 import { CommandFailure, defineCommand, EXIT, withErrorPrefix } from '../../framework/command.ts';
 import { stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
-import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { connectToConsul, consulFlags } from './consul-flags.ts';
 
 const HEADINGS = { blocks: 'Blocks the move', differs: 'Differs', carries: 'Carries over' } as const;

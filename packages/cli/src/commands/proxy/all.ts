@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Logger } from '@lictor/base';
 import { representedBy } from '@lictor/mesh/internal';
 import { Secret } from '@lictor/protocol/internal';
-import { NodeProxy, registrationsAt, type SocketKeeper } from '@lictor/proxy/internal';
+import { NodeProxy, registrationsAt, type HandoverSockets } from '@lictor/proxy/internal';
 import { readTokenFile } from '@lictor/sdk';
 import { SharedConnections } from '@lictor/sdk/internal';
 import { CommandFailure, describeError } from '../../framework/command.ts';
@@ -25,7 +25,7 @@ const ENTERABLE_BY_OTHERS = 0o001;
 export async function runNodeProxy(invocation: NodeProxyInvocation, whileReady: () => Promise<number>): Promise<number | undefined> {
   const { flags, io, client } = invocation;
   let connections: SharedConnections | undefined;
-  const prepare = async ({ options, deps }: ProxySetup, banner: Io, keeper?: SocketKeeper): Promise<DataPlane> => {
+  const prepare = async ({ options, deps }: ProxySetup, banner: Io, keeper?: HandoverSockets): Promise<DataPlane> => {
     const tokens = flags['token-dir'] === '' ? undefined : new TokenFolder(resolve(io.cwd, flags['token-dir']), deps.logger);
     printInfo(banner, 'Configuration mode', 'All proxies of the agent');
     await waitForAgent(client(), banner);

@@ -1,4 +1,4 @@
-import { createAgentControlPlane, createHostedProxy, type SocketKeeper } from '@lictor/proxy/internal';
+import { createAgentControlPlane, createHostedProxy, type HandoverSockets } from '@lictor/proxy/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, describeError, EXIT } from '../../framework/command.ts';
 import { type Io, print, printError, stopRequested } from '../../framework/io.ts';
@@ -31,7 +31,7 @@ export interface DataPlane {
 /** Runs the proxy of one service, as `runDataPlane` describes. */
 export function runSidecar(invocation: SidecarInvocation, whileReady: () => Promise<number>): Promise<number | undefined> {
   const { flags, client } = invocation;
-  const prepare = async ({ options, deps }: ProxySetup, banner: Io, keeper?: SocketKeeper): Promise<DataPlane> => {
+  const prepare = async ({ options, deps }: ProxySetup, banner: Io, keeper?: HandoverSockets): Promise<DataPlane> => {
     const source = await configSource(flags, client(), banner).catch((cause: unknown) => {
       if (cause instanceof CommandFailure) throw cause;
       throw new CommandFailure(`==> Error preparing configuration: ${describeError(cause)}`, EXIT.failure, { cause });
@@ -57,7 +57,7 @@ export function runSidecar(invocation: SidecarInvocation, whileReady: () => Prom
  */
 export async function runDataPlane(
   { flags, io, logTo, handover: settings }: SidecarInvocation,
-  prepare: (setup: ProxySetup, banner: Io, keeper?: SocketKeeper) => Promise<DataPlane>,
+  prepare: (setup: ProxySetup, banner: Io, keeper?: HandoverSockets) => Promise<DataPlane>,
   whileReady: () => Promise<number>,
 ): Promise<number | undefined> {
   const banner = { ...io, stdout: io[logTo] };

@@ -1,3 +1,4 @@
+import { printable } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { formatDuration, type ProxyReport } from '@lictor/protocol/internal';
 import type { NodeProxyStatus, ProxyStatus } from '@lictor/proxy/internal';
@@ -6,7 +7,6 @@ import { formatFlag, stringFlag } from '../../framework/flags.ts';
 import { hiddenOf } from '../../framework/hidden.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { printable } from '../../text/printable.ts';
 import { readProxyStatus } from './admin.ts';
 
 export const command = defineApiCommand({

@@ -1,10 +1,10 @@
+import { escapeUnprintable, printable } from '@lictor/base';
 import { describeRule } from '@lictor/mesh/internal';
 import type { TapFilter, TapRecord } from '@lictor/protocol/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { integerFlag, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { print, printError, waitForReader } from '../../framework/io.ts';
-import { escapeUnprintable, printable } from '../../text/printable.ts';
 import { formatFlags } from '../acl/shared/output.ts';
 import { callerName } from '../intention/shared.ts';
 import { followTap } from './follow.ts';

@@ -2,6 +2,7 @@ import { lstatSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
+import { errorCodeOf } from '@lictor/base';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { buildAgentCa, buildHostCertificate, createSerial, type ExtKeyUsage, generatePrivateKey } from '@lictor/pki/internal';
 import { CommandFailure, defineCommand, describeError } from '../../framework/command.ts';
@@ -172,7 +173,7 @@ async function saveNew(io: Io, file: string, text: string, mode: number): Promis
       await handle.close();
     }
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') throw new CommandFailure(`${file} already exists.`);
+    if (errorCodeOf(error) === 'EEXIST') throw new CommandFailure(`${file} already exists.`);
     throw new CommandFailure(describeError(error), undefined, { cause: error });
   }
   print(io, `==> Saved ${file}`);

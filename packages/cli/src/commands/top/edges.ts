@@ -1,6 +1,6 @@
+import { printable } from '@lictor/base';
 import { describeRule } from '@lictor/mesh/internal';
 import type { TrafficEdge } from '@lictor/protocol/internal';
-import { printable } from '../../text/printable.ts';
 import { callerName } from '../intention/shared.ts';
 import type { Order, View } from './view.ts';
 

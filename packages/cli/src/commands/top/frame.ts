@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
+import { printable } from '@lictor/base';
 import { formatDuration, type TrafficEdge } from '@lictor/protocol/internal';
-import { printable } from '../../text/printable.ts';
 import { formatEdges, selectEdges, shorten } from './edges.ts';
 import type { Observation } from './observation.ts';
 import { FIRST_VIEW, ORDERS, type View } from './view.ts';

@@ -1,5 +1,5 @@
 import type { Key } from 'node:readline';
-import { printable } from '../../text/printable.ts';
+import { printable } from '@lictor/base';
 
 /** The sort orders. The user chooses one by pressing its first letter. */
 export const ORDERS = ['rate', 'errors', 'latency', 'denied', 'name'] as const;

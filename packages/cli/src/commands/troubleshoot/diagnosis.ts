@@ -1,5 +1,5 @@
+import { printable } from '@lictor/base';
 import { type Io, print } from '../../framework/io.ts';
-import { printable } from '../../text/printable.ts';
 
 /** The result of one test. */
 export interface Finding {

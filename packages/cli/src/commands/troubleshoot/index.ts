@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { splitHostPort } from '@lictor/base';
+import { printable, splitHostPort } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, withErrorPrefix } from '../../framework/command.ts';
@@ -7,7 +7,6 @@ import { withDeadline } from '../../framework/deadline.ts';
 import { type FlagValues, stringFlag } from '../../framework/flags.ts';
 import { serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
-import { printable } from '../../text/printable.ts';
 import { askAdmin, readProxyStatus } from '../proxy/admin.ts';
 import { builtInProxy } from './built-in.ts';
 import {

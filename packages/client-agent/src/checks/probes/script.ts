@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { messageOf } from '@lictor/base';
+import { errorCodeOf, messageOf } from '@lictor/base';
 import { killGroup } from '@lictor/base/system';
 import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
@@ -47,7 +47,7 @@ function run(command: string, args: readonly string[], output: OutputBuffer, sig
 }
 
 function spawnErrorText(command: string, error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = errorCodeOf(error);
   if (code === 'ENOENT' && command.includes('/')) return `fork/exec ${command}: no such file or directory`;
   if (code === 'ENOENT') return `exec: "${command}": executable file not found in $PATH`;
   if (code === 'EACCES') return `fork/exec ${command}: permission denied`;

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
-import { parseHostPort } from '@lictor/base';
+import { errorCodeOf, parseHostPort } from '@lictor/base';
 import type { Probe } from '../runner.ts';
 import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
@@ -39,6 +39,6 @@ export function createUdpProbe(context: ProbeContext): Probe {
 
 /** An ICMP refusal is reported by the read after the send. */
 function readErrorText(target: string, error: unknown): string {
-  if (error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED') return `read udp ${target}: read: connection refused`;
+  if (errorCodeOf(error) === 'ECONNREFUSED') return `read udp ${target}: read: connection refused`;
   return dialErrorText('udp', target, error);
 }

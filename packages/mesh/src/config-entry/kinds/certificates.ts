@@ -2,7 +2,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { messageOf } from '@lictor/base';
 import { validateMeta } from '../../field-rules.ts';
 import { commonFields, kept, object, string } from '../../fields.ts';
-import { quote, rejectedAt } from '../../problems.ts';
+import { rejectedAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 
 export const certificateSchema = object({ ...commonFields, Certificate: kept(string()), PrivateKey: kept(string()) });

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';

@@ -5,7 +5,7 @@ import type { ControlProps, Editing } from '../../components/fields.tsx';
 import { Picker } from '../../components/picker.tsx';
 import type { PickerOption } from '../../text/picker-options.ts';
 import { findServicesProblem, parseNode, parseService } from './checks.ts';
-import { type AclObject, formatNode, formatService, formatTemplate, type Grants, type Link, type TemplatedPolicy } from './model.ts';
+import { type AclObject, formatNode, formatService, formatTemplate, type Link, type TemplatedPolicy } from './model.ts';
 
 const NAME_RULE = 'A name has lower-case letters, digits, and inner - and _.';
 const TEMPLATES = [...POLICY_TEMPLATES.values()];

@@ -1,6 +1,6 @@
 import type { TrafficEdge } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { coverageOf, routeOf, type TroubledPair, troubledPairs, overallStatusOf } from './assess.ts';
+import { coverageOf, pageOfFinding, type TroubledPair, troubledPairs, overallStatusOf } from './assess.ts';
 
 const WHOLE = { status: 200, error: '', isFiltered: false };
 
@@ -45,5 +45,5 @@ it.each([
   ['upstreams', 'web => db', { route: ['services', 'db', 'intentions'] }],
   ['entries', 'service-router/web', { route: ['config', 'service-router', 'web'] }],
 ])('leads from a finding of %s about %s to its object', (check, Subject, place) => {
-  expect(routeOf(check, { Subject })).toEqual(place);
+  expect(pageOfFinding(check, { Subject })).toEqual(place);
 });

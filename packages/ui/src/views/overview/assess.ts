@@ -48,7 +48,7 @@ export function troubledPairs(traffic: ObservedTraffic): Record<'failing' | 'den
 }
 
 /** The page of the object that a finding of the doctor concerns. The form of the subject depends on the check. */
-export function routeOf(check: string, { Subject }: Pick<DoctorFinding, 'Subject'>): { route: string[]; filter?: string } {
+export function pageOfFinding(check: string, { Subject }: Pick<DoctorFinding, 'Subject'>): { route: string[]; filter?: string } {
   if (check === 'upstreams') return { route: ['services', Subject.split(' => ').at(-1)!, 'intentions'] };
   if (Subject === 'cluster') return { route: [check === 'certificates' ? 'ca' : check === 'versions' ? 'members' : 'servers'] };
   const [, owner, name] = /^([^/]+)\/(.+)$/s.exec(Subject) ?? [];

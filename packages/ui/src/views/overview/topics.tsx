@@ -5,7 +5,7 @@ import { formatRate, formatShare, plural } from '../../text/format.ts';
 import { countChecks, describeHealth, failingFirst, severityOf, worstFirst, worstOf } from '../catalog/summaries.ts';
 import { certificatesOf, stateOf } from '../cluster/expiry.tsx';
 import { describePair, sourceOf } from '../intentions/pair.ts';
-import { type Coverage, coverageOf, routeOf, type TroubledPair, troubledPairs } from './assess.ts';
+import { type Coverage, coverageOf, pageOfFinding, type TroubledPair, troubledPairs } from './assess.ts';
 import { type DoctorRun, isRunning, type OverviewData } from './data.ts';
 import type { Item, Topic } from './topic-card.tsx';
 
@@ -137,7 +137,7 @@ function pairItem({ pair, figures }: TroubledPair, detail: string): Item {
 }
 
 function findingItem({ ID }: DoctorCheck, finding: DoctorFinding): Item {
-  const { route, filter = '' } = routeOf(ID, finding);
+  const { route, filter = '' } = pageOfFinding(ID, finding);
   return {
     subject: finding.Subject.replace(' => ', ' → '),
     href: withParameters(link(...route), { filter }),

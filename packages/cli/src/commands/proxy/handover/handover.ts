@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { createNotifySocket } from '@lictor/agent/internal';
 import { type Clock, type Logger, messageOf } from '@lictor/base';
-import { SocketKeeper } from '@lictor/proxy/internal';
+import { HandoverSockets } from '@lictor/proxy/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import type { Io } from '../../../framework/io.ts';
 import { removePidFile, writePidFile } from '../../../framework/pid-file.ts';
@@ -24,7 +24,7 @@ export interface HandoverSettings {
  * 4. After any failure until then, the successor is stopped and this process stays.
  */
 export class Handover {
-  readonly sockets: SocketKeeper;
+  readonly sockets: HandoverSockets;
   readonly #settings: HandoverSettings;
   readonly #io: Io;
   readonly #clock: Clock;
@@ -42,7 +42,7 @@ export class Handover {
     this.#clock = clock;
     this.#logger = logger;
     this.#predecessor = io.env[SUCCESSOR_VARIABLE] === '1' && process.send !== undefined ? new Predecessor() : undefined;
-    this.sockets = new SocketKeeper(this.#predecessor?.take);
+    this.sockets = new HandoverSockets(this.#predecessor?.take);
     void this.#predecessor?.left.then(() => this.sockets.predecessorHasLeft());
     // The listener stays for good, because the signal would otherwise end a process that drains.
     io.onSignal(() => void this.#onSignal(), ['SIGUSR2']);

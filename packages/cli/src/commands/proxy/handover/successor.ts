@@ -1,10 +1,10 @@
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process';
 import type { Clock } from '@lictor/base';
-import type { SocketKeeper } from '@lictor/proxy/internal';
+import type { HandoverSockets } from '@lictor/proxy/internal';
 import { type PredecessorMessage, type ServingIds, SUCCESSOR_VARIABLE, type SuccessorMessage } from './messages.ts';
 
 export interface SuccessorDeps {
-  readonly sockets: SocketKeeper;
+  readonly sockets: HandoverSockets;
   readonly serving: ServingIds;
   readonly clock: Clock;
   readonly timeoutMs: number;

@@ -4,7 +4,7 @@ import { allowAll } from '@lictor/mesh/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { DEFAULT_ACL_CONFIG } from './acl/config.ts';
 import type { NodeMember } from './cluster/directory.ts';
-import { createServer, createServerConfig, poolOfNodes } from './public.ts';
+import { createServer, createServerConfig, poolOfNodes } from './released.ts';
 
 describe('a directory of nodes, as programs gave it to a server before there were pools', () => {
   it('is read as a pool with its members and changes', () => {

@@ -1,6 +1,6 @@
 import { plant, type PlantedBug } from '@lictor/test-kit';
 
-/** Mistakes in the invalidation of kept answers, each with the trial that must find it. The simulator has those that need a cluster. */
+/** Mistakes in the invalidation of cached answers, each with the trial that must find it. The simulator has those that need a cluster. */
 export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] = [
   {
     name: 'ignores changes of secondary indexes',
@@ -12,7 +12,7 @@ export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] 
   {
     name: 'ignores changes of permissions',
     file: 'server/src/rpc/read-validity.ts',
-    find: '!this.#hasSameRights(this.#token)',
+    find: '!this.#hasSamePermissions(this.#token)',
     replace: 'false',
     trial: 'ends with the permission',
   },
@@ -32,22 +32,22 @@ export const PLANTED_BUGS: readonly (PlantedBug & { readonly trial: string })[] 
   },
   {
     name: 'ignores a new default token',
-    file: 'api/src/http/kept-replies.ts',
+    file: 'api/src/http/response-cache.ts',
     find: "defaultToken === this.#deps.tokens.get('default')",
     replace: 'true',
     trial: 'ends with the default token',
   },
   {
     name: 'ignores the headers of a request',
-    file: 'api/src/http/kept-replies.ts',
+    file: 'api/src/http/response-cache.ts',
     find: 'headerOf(message, name) === value',
     replace: 'true',
     trial: 'is not given to a request with other headers',
   },
   {
     name: 'ignores a new token of DNS',
-    file: 'api/src/dns/kept-resolutions.ts',
-    find: 'token === this.#circumstances.token',
+    file: 'api/src/dns/record-cache.ts',
+    find: 'token === this.#scope.token',
     replace: 'true',
     trial: 'ends with the token of DNS',
   },
@@ -65,7 +65,7 @@ export const MATRIX_BUGS: readonly (PlantedBug & { readonly failure: string })[]
   {
     name: 'keeps an answer past a change of a policy',
     file: 'server/src/rpc/read-validity.ts',
-    find: 'authorizer === this.#rights?.authorizer && index === this.#rights.index',
+    find: 'authorizer === this.#permissions?.authorizer && index === this.#permissions.index',
     replace: 'true',
     failure: 'after a change of the policy',
   },
@@ -82,7 +82,7 @@ export const HISTORY_BUGS: readonly (PlantedBug & { readonly readMode: '' | '?co
   },
   {
     name: 'gives a consistent read an answer that was not confirmed',
-    file: 'api/src/kept/kept-answers.ts',
+    file: 'api/src/cache/response-cache.ts',
     find: 'if (holds) return answer;',
     replace: 'return answer;',
     readMode: '?consistent',

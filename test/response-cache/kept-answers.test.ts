@@ -7,6 +7,6 @@ beforeAll(async () => {
 });
 afterAll(() => users.agent.stop());
 
-describe('a kept answer', () => {
+describe('a cached answer', () => {
   it.each(Object.entries(TRIALS))('%s', (_name, trial) => trial(users));
 });
