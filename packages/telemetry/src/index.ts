@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 export { formatInterval } from './interval.ts';
 export { Link, openTcp, openUdp } from './links.ts';
 export { LogHub, type LogHubOptions, type LogWriter } from './log-hub.ts';
