@@ -1,5 +1,6 @@
 import type { Clock, LogFields, LogLevel } from '@lictor/base';
 import { jsonFields } from '@lictor/base/telemetry';
+import { ACCESS_DENIED } from '@lictor/mesh/internal';
 import { maybeParseSpiffeId } from '@lictor/pki/internal';
 import type { AccessRecord } from '@lictor/proxy/internal';
 import { type MergedLog, OWN_NAME, type Style } from './merged-log.ts';
@@ -8,7 +9,6 @@ import { type MergedLog, OWN_NAME, type Style } from './merged-log.ts';
 const REPEAT_MS = 60_000;
 /** Callers choose the paths and names in the events, so the memory of what was printed has a limit. */
 const MAX_REMEMBERED = 1000;
-const DENIAL_PREFIX = 'RBAC: access denied: ';
 /** These are Consul's words for the default policy, which mislead where there are no ACLs. */
 const DEFAULT_RULE = 'Default behavior configured by ACLs';
 /** Lines of the log that say what an access record says better, that follow from a program's end, or that a caller of the API gets too. */
@@ -44,11 +44,11 @@ export class MeshEvents {
       // A call without an answer of the destination has these flags of Envoy: no healthy instance, or no connection.
       if (/UH|UF/.test(http?.flags ?? ''))
         this.#report(`${service} ${reason}`, `a call of ${service}${request} failed: ${reason}`, 'warning');
-    } else if (outcome === 'revoked' || (outcome === 'denied' && (http === undefined || reason.startsWith(DENIAL_PREFIX)))) {
+    } else if (outcome === 'revoked' || (outcome === 'denied' && (http === undefined || reason.startsWith(ACCESS_DENIED)))) {
       const id = maybeParseSpiffeId(peer);
       const pair = `${id?.kind === 'service' ? id.service : 'a caller without an identity'} => ${service}`;
       const verb = outcome === 'denied' ? 'denied' : 'closed';
-      const rule = reason.replace(DENIAL_PREFIX, '').replace(DEFAULT_RULE, 'no intention allows it, and the default is deny');
+      const rule = reason.replace(ACCESS_DENIED, '').replace(DEFAULT_RULE, 'no intention allows it, and the default is deny');
       this.#report(`${verb} ${pair} ${rule}`, `${verb} ${pair}${request}: ${rule}`, 'trouble');
     }
   }

@@ -75,11 +75,6 @@ export function joinProblems(problems: readonly string[]): string {
   return `${count} occurred:\n${problems.map((problem) => `\t* ${problem}`).join('\n')}\n\n`;
 }
 
-/** The error for well-formed input that violates a rule. Consul returns status 500 for it. */
-export function rejected(message: string): LictorError {
-  return new LictorError('rejected', message);
-}
-
 /** Quotes text like Go's `%q`. */
 export function quote(text: string): string {
   return JSON.stringify(text);

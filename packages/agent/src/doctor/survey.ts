@@ -1,10 +1,9 @@
 // Agents ask each other for their vitals by a gossip query, which needs neither a leader nor a way to their HTTP ports.
-import { type Clock, messageOf, shareCalls, sleep } from '@lictor/base';
+import { type Clock, maybeParseJson, messageOf, shareCalls, sleep } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent/internal';
 import type { GossipPool, QueryResponse } from '@lictor/gossip';
 import { type AgentSurvey, type AgentVitals, agentVitals, isServerMember, schema, type SurveyAnswer } from '@lictor/protocol/internal';
 import type { CommonDeps } from '../deps.ts';
-import { maybeParseJson } from '../json.ts';
 import { createVitalsReader, type Readings, type VitalsDeps } from './vitals.ts';
 
 /** This agent's part in the surveys of `lictor doctor`. */

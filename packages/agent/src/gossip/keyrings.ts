@@ -1,12 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCodeOf, type Logger, messageOf } from '@lictor/base';
+import { errorCodeOf, type Logger, maybeParseJson, messageOf } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { decodeText, LictorError, Secret } from '@lictor/protocol/internal';
 import type { GossipKeyrings, PoolKeyring } from '@lictor/server/internal';
-import { maybeParseJson } from '../json.ts';
 
 // This file loads and stores the encryption keys of the gossip pools, and lets operators change them.
 

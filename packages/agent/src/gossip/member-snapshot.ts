@@ -1,8 +1,7 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type Clock, errorCodeOf, isObject, type Logger, type Timer } from '@lictor/base';
+import { type Clock, errorCodeOf, isObject, type Logger, maybeParseJson, type Timer } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
-import { maybeParseJson } from '../json.ts';
 
 // This file stores the members of a gossip pool for the agent's next start.
 

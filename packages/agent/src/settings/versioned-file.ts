@@ -1,8 +1,7 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
-import { isObject, type Logger } from '@lictor/base';
+import { isObject, type Logger, maybeParseJson } from '@lictor/base';
 import { writeFileAtomic } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
-import { maybeParseJson } from '../json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import { hideInText, isObject } from '@lictor/base';
+import { hideInText, isObject, maybeParseJson } from '@lictor/base';
 import { decode, schema } from '@lictor/protocol/internal';
 import { type CloudRequest, exchange } from '../http.ts';
 
@@ -9,7 +9,7 @@ export const fields: typeof schema.object = (known) => schema.object(known, { ig
 
 /** @throws Error without the text, which may contain credentials */
 export function parseJson<Value>(shape: schema.Schema<Value>, text: string, what: string): Value {
-  const parsed = maybeParse(text);
+  const parsed = maybeParseJson(text);
   if (parsed === undefined) throw new Error(`${what} is not JSON`);
   try {
     return decode(shape, parsed);
@@ -22,20 +22,12 @@ export function parseJson<Value>(shape: schema.Schema<Value>, text: string, what
 export async function requestText(request: CloudRequest): Promise<string> {
   const { status, text } = await exchange(request);
   if (status === 200) return text;
-  const reason = withoutCredentials(reasonOf(maybeParse(text)), request).slice(0, MAX_REASON_LENGTH);
+  const reason = withoutCredentials(reasonOf(maybeParseJson(text)), request).slice(0, MAX_REASON_LENGTH);
   throw new Error(`${request.url.host} answered with status ${status}${reason && `: ${reason}`}`);
 }
 
 export async function requestJson<Value>(shape: schema.Schema<Value>, request: CloudRequest): Promise<Value> {
   return parseJson(shape, await requestText(request), `the answer of ${request.url.host}`);
-}
-
-function maybeParse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -124,5 +124,5 @@ function broken(rules: readonly Rule[]): readonly string[] {
 
 function requireAll(key: string, rules: readonly Rule[]): void {
   const [message] = broken(rules);
-  if (message !== undefined) throw invalidOption(key, `${message}`);
+  if (message !== undefined) throw invalidOption(key, message);
 }

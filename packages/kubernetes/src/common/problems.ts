@@ -1,4 +1,4 @@
-import { Examination, KUBERNETES_PROBLEMS } from '@lictor/mesh/internal';
+import { CheckRun, KUBERNETES_PROBLEMS } from '@lictor/mesh/internal';
 import { keyOf, type ObjectName } from '../api/resources.ts';
 import type { ControllerContext } from './context.ts';
 import { Records } from './records.ts';
@@ -23,13 +23,13 @@ export function publishProblems(
   const records = new Records(KUBERNETES_PROBLEMS.folder, clusterId, context);
   const publish = async (): Promise<void> => {
     await records.refresh();
-    const examination = new Examination();
+    const checkRun = new CheckRun();
     const problems = findProblems();
     for (const { kind, metadata, message } of problems) {
       const remedy = `Correct it. \`${describeCommandOf(kind, metadata)}\` has the details.`;
-      examination.add('warning', `${kind} ${keyOf(metadata)}`, message.slice(0, MAX_MESSAGE_LENGTH), remedy);
+      checkRun.add('warning', `${kind} ${keyOf(metadata)}`, message.slice(0, MAX_MESSAGE_LENGTH), remedy);
     }
-    await records.set(check, problems.length === 0 ? '' : JSON.stringify(examination.conclude(check, '')));
+    await records.set(check, problems.length === 0 ? '' : JSON.stringify(checkRun.conclude(check, '')));
   };
   void repeatRounds(publish, 'cannot record the problems for the doctor', context);
 }

@@ -11,11 +11,12 @@ import {
   joinInputErrors,
   LictorError,
   locateFaults,
+  rejected,
   type schema,
   withHint,
 } from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
-import { fieldProblemsOf, joinProblems, quote, rejected } from '../problems.ts';
+import { fieldProblemsOf, joinProblems, quote } from '../problems.ts';
 import { isAbsentMember } from './empty-values.ts';
 import type { KindDefinition } from './kind.ts';
 import { KINDS } from './kinds/index.ts';

@@ -5,7 +5,7 @@ import { checkDisks } from './checks/disks.ts';
 import { checkQuorum } from './checks/quorum.ts';
 import { checkEntries, checkSidecars, checkUpstreams } from './checks/services.ts';
 import { checkSnapshots } from './checks/snapshots.ts';
-import { type Check, Examination } from './examination.ts';
+import { type Check, CheckRun } from './check-run.ts';
 import type { Facts } from './facts.ts';
 
 /** The checks by their IDs. A fault that an early one finds is often the cause of later findings. */
@@ -26,8 +26,8 @@ const CHECKS: Readonly<Record<string, Check>> = {
 
 export function diagnose(facts: Facts): DoctorReport {
   const Checks = Object.entries(CHECKS).map(([id, check]) => {
-    const examination = new Examination();
-    return examination.conclude(id, check(facts, examination));
+    const checkRun = new CheckRun();
+    return checkRun.conclude(id, check(facts, checkRun));
   });
   return { Datacenter: facts.datacenter, Node: facts.node, Checks };
 }

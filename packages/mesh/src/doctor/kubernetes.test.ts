@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Examination } from './examination.ts';
+import { CheckRun } from './check-run.ts';
 import { withKubernetesRemedies } from './kubernetes.ts';
 
 it.each([
@@ -10,7 +10,7 @@ it.each([
   ['sidecars', 'machine/web-sidecar-proxy', /^Start it\.$/],
   ['gossip', '$(x)-server-1', /^Start it\.$/],
 ])('on Kubernetes, the check %s has a fitting remedy for %s', (check, subject, remedy) => {
-  const examination = new Examination();
-  examination.add('warning', subject, 'It is down.', 'Start it.');
-  expect(withKubernetesRemedies(examination.conclude(check, '')).Findings[0]?.Remedy).toMatch(remedy);
+  const checkRun = new CheckRun();
+  checkRun.add('warning', subject, 'It is down.', 'Start it.');
+  expect(withKubernetesRemedies(checkRun.conclude(check, '')).Findings[0]?.Remedy).toMatch(remedy);
 });

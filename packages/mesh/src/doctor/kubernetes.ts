@@ -1,5 +1,5 @@
 import type { DoctorCheck, DoctorFinding } from '@lictor/protocol/internal';
-import { shellWord } from './examination.ts';
+import { shellWord } from './check-run.ts';
 
 /** The folder of the KV store in which the controller of each cluster has one of its own. */
 export const KUBERNETES_RECORDS = 'lictor/kubernetes/';

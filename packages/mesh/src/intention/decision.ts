@@ -1,5 +1,8 @@
 import type { Intention } from '@lictor/protocol/internal';
 
+/** The body of a denial begins with Envoy's text, because clients match on it. The rule follows. */
+export const ACCESS_DENIED = 'RBAC: access denied: ';
+
 export type Verdict = 'allow' | 'deny';
 
 /** The source of a connection: a service of this cluster or of a peer. */

@@ -1,7 +1,15 @@
 import { createHash } from 'node:crypto';
-import { type ConfigEntry, decode, DEFAULT_NAMESPACE, foldName, type Intention, intention, schema } from '@lictor/protocol/internal';
+import {
+  type ConfigEntry,
+  decode,
+  DEFAULT_NAMESPACE,
+  foldName,
+  type Intention,
+  intention,
+  rejected,
+  schema,
+} from '@lictor/protocol/internal';
 import { contentHash } from '../content-hash.ts';
-import { rejected } from '../problems.ts';
 import { type IntentionSourceFields, type ServiceIntentions, serviceIntentionsSchema } from './entry-schema.ts';
 import { type IntentionWriteMode, normaliseSources, validateIntentionsEntry } from './validate-entry.ts';
 

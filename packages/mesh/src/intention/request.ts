@@ -1,5 +1,5 @@
-import { decode, DEFAULT_NAMESPACE, type IntentionRequest, WILDCARD } from '@lictor/protocol/internal';
-import { findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote, rejected } from '../problems.ts';
+import { decode, DEFAULT_NAMESPACE, type IntentionRequest, rejected, WILDCARD } from '@lictor/protocol/internal';
+import { findMetaProblems, joinProblems, META_VALUE_MAX_BYTES, quote } from '../problems.ts';
 import { isDefaultTenancy } from '../service/tenancy.ts';
 import { type IntentionSourceFields, intentionSourceSchema } from './entry-schema.ts';
 

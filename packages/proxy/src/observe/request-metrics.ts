@@ -1,5 +1,6 @@
 import type { MetricLabels } from '@lictor/base';
 import { Histogram, type Metric, type Sample } from '@lictor/base/telemetry';
+import { ACCESS_DENIED } from '@lictor/mesh/internal';
 import { qualifiedNameOf } from '@lictor/traffic/internal';
 import { destinationLabels, serviceLabels } from './envoy-labels.ts';
 import type { Direction, ObservedExchange } from './observed-exchange.ts';
@@ -38,7 +39,7 @@ class Tally {
     this.time.add(durationMs);
     this.retries += request.notes.retries;
     if (flags === 'UT') this.timeouts++;
-    if (status === 403 && request.notes.reason.startsWith('RBAC:')) this.denied++;
+    if (status === 403 && request.notes.reason.startsWith(ACCESS_DENIED)) this.denied++;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { evaluateIntention, findDeniedServices } from '@lictor/mesh/internal';
+import { ACCESS_DENIED, evaluateIntention, findDeniedServices } from '@lictor/mesh/internal';
 import type { DeniedSnapshot, StrictService } from '@lictor/protocol/internal';
 import { type LocalReply, replyLocally } from '@lictor/traffic/internal';
 import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
@@ -53,6 +53,6 @@ export class DeniedCalls {
     if (decision.verdict === 'allow' || decision.layer === 'L7') return NOT_READY;
     meter.count(decision, protocol);
     this.#log.error('the intentions deny a call', { source: service, destination, reason: decision.reason });
-    return { status: 403, reason: `RBAC: access denied: ${decision.reason}` };
+    return { status: 403, reason: ACCESS_DENIED + decision.reason };
   }
 }

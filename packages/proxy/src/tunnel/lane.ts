@@ -23,7 +23,7 @@ const NOTHING = new Uint8Array();
 /** A tunnel that has joined a lane. Its methods throw a `FrameError` when the peer violates the protocol, which closes the lane. */
 export interface LaneStream {
   /** Both sides know the stream's number now, so pieces may be sent. */
-  onJoined(number: StreamId): void;
+  onJoined(streamId: StreamId): void;
   onPiece(piece: Buffer): void;
   /** The peer's next bytes come through the tunnel's own connection again. */
   onLeave(): void;

@@ -1,3 +1,4 @@
+import { ACCESS_DENIED } from '@lictor/mesh/internal';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
 import { getHeader, type HeaderList } from './headers.ts';
 
@@ -53,7 +54,7 @@ export function replyLocally(
 /** Returns the local reply for a request that failed before its response began. */
 export function failureReply({ kind, reason, isMalformed }: HttpFailure): LocalReply {
   if (isMalformed === true) return { status: 502, reason, flags: 'UPE' };
-  if (kind === 'denied') return { status: 403, reason: `RBAC: access denied: ${reason}` };
+  if (kind === 'denied') return { status: 403, reason: ACCESS_DENIED + reason };
   return { status: kind === 'timeout' ? 504 : 503, reason, flags: FAILURE_FLAGS[kind] };
 }
 

@@ -1,4 +1,5 @@
 import {
+  ACCESS_DENIED,
   canonicalisePath,
   canonicaliseRequest,
   type CanonicalRequest,
@@ -16,7 +17,7 @@ import type { AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { JwtResult } from './jwt/providers.ts';
 import type { Normalization } from './normalise.ts';
 
-const NO_IDENTITY: LocalReply = { status: 403, reason: 'RBAC: access denied: this service requires mutual TLS' };
+const NO_IDENTITY: LocalReply = { status: 403, reason: `${ACCESS_DENIED}this service requires mutual TLS` };
 const ESCAPED_SLASH = /%2f/gi;
 /** Matches a path segment that some servers ignore or read as `..`, such as `.`, `...` and `..;x`. */
 const DOT_SEGMENT = /\/(?:\.+|\.*(?:;|%3b)[^/]*)(?:\/|$)/i;
@@ -75,7 +76,7 @@ export class Intentions {
     if (decision.verdict === 'allow' || tokens.failure === '') return refusalOf(decision);
     return {
       status: 403,
-      reason: `RBAC: access denied: ${tokens.failure}. ${decision.reason}`,
+      reason: `${ACCESS_DENIED}${tokens.failure}. ${decision.reason}`,
       headers: ['www-authenticate', 'Bearer error="invalid_token"'],
     };
   }
@@ -126,7 +127,6 @@ function readingsWithEscapedSlashes(path: string): readonly string[] {
   return readings.flatMap((reading) => [reading.replaceAll('%252F', '%2F'), reading.replace(/(?:\/|%252F)+/g, '/')]);
 }
 
-/** The reason begins with Envoy's text, because clients match on it. */
 function refusalOf({ verdict, reason }: Decision): LocalReply | undefined {
-  return verdict === 'allow' ? undefined : { status: 403, reason: `RBAC: access denied: ${reason}` };
+  return verdict === 'allow' ? undefined : { status: 403, reason: ACCESS_DENIED + reason };
 }

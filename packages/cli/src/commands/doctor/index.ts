@@ -3,7 +3,7 @@ import { escapeUnprintable, printable } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import {
   diagnose,
-  Examination,
+  CheckRun,
   factOf,
   KUBERNETES_PROBLEMS,
   KUBERNETES_RECORDS,
@@ -121,18 +121,18 @@ async function withKubernetesChecks(report: DoctorReport, { kv }: LictorClient):
   const { value: clusters } = await kv.keys(KUBERNETES_RECORDS, '/', STALE).catch(() => ({ value: [] }));
   if (clusters.length === 0) return report;
   const added = Object.entries(KUBERNETES_PROBLEMS.checks).map(async ([id, summary]) => {
-    const examination = new Examination();
+    const checkRun = new CheckRun();
     try {
       const answers = await Promise.all(clusters.map((cluster) => kv.list(`${cluster}${KUBERNETES_PROBLEMS.folder}/${id}`, STALE)));
       for (const { Value } of answers.flatMap(({ value }) => value)) {
         const { Findings: items, Omitted } = decode(recordedCheck, JSON.parse(Buffer.from(Value).toString()));
-        for (const { Severity, Subject, Problem, Remedy } of examination.readExcerpt({ value: { items, total: items.length + Omitted } }))
-          examination.add(Severity, Subject, Problem, Remedy);
+        for (const { Severity, Subject, Problem, Remedy } of checkRun.readExcerpt({ value: { items, total: items.length + Omitted } }))
+          checkRun.add(Severity, Subject, Problem, Remedy);
       }
     } catch (error) {
-      examination.leaveUnchecked(describeError(error));
+      checkRun.leaveUnchecked(describeError(error));
     }
-    return examination.conclude(id, summary);
+    return checkRun.conclude(id, summary);
   });
   return { ...report, Checks: [...report.Checks.map(withKubernetesRemedies), ...(await Promise.all(added))] };
 }

@@ -1,7 +1,7 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, integer, kept, list, object, pointer, port, string, toggle } from '../../fields.ts';
-import { quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
+import { quote, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { findCaProblem } from './certificates.ts';
 import { gatewayJwt } from './common.ts';

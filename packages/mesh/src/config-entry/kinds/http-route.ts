@@ -1,4 +1,4 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { isDomainName, isHttpMethod, validateMeta } from '../../field-rules.ts';
 import {
   boolean,
@@ -15,7 +15,7 @@ import {
   string,
   toggle,
 } from '../../fields.ts';
-import { quote, rejected, rejectedAt, validateEach } from '../../problems.ts';
+import { quote, rejectedAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { gatewayJwt } from './common.ts';
 import { normaliseParents, resourceReference, status, validateParents } from './resource-reference.ts';

@@ -1,7 +1,7 @@
-import { foldName, type schema } from '@lictor/protocol/internal';
+import { foldName, rejected, type schema } from '@lictor/protocol/internal';
 import { isDomainName, isHttpLike, validateMeta } from '../../field-rules.ts';
 import { commonFields, integer, kept, list, object, pointer, port, record, string } from '../../fields.ts';
-import { invalidField, quote, rejected, rejectedAt, validateAt } from '../../problems.ts';
+import { invalidField, quote, rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { gatewayServiceTls, gatewayTls, validateTlsParameters } from './tls-parameters.ts';

@@ -1,7 +1,7 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { countSet, requireName, validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, integer, kept, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
-import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
+import { quote, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 
 const remote = object({

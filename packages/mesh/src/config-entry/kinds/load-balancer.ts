@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { boolean, integer, list, nanoseconds, object, pointer, string, toggle } from '../../fields.ts';
-import { quote, rejected, rejectedAt } from '../../problems.ts';
+import { quote, rejectedAt } from '../../problems.ts';
 
 export const loadBalancer = object({
   Policy: string(),

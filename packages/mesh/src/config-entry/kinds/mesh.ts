@@ -1,7 +1,7 @@
-import { schema } from '@lictor/protocol/internal';
+import { rejected, schema } from '@lictor/protocol/internal';
 import { validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, kept, list, object, pointer, string } from '../../fields.ts';
-import { rejected, rejectedAt, validateAt } from '../../problems.ts';
+import { rejectedAt, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { validateTlsParameters } from './tls-parameters.ts';
 

@@ -1,8 +1,8 @@
 import { messageOf } from '@lictor/base';
-import { LictorError, schema } from '@lictor/protocol/internal';
+import { LictorError, rejected, schema } from '@lictor/protocol/internal';
 import { validateMeta } from '../../field-rules.ts';
 import { commonFields, kept, list, object, opaque, pointer, string } from '../../fields.ts';
-import { quote, rejected, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
+import { quote, rejectedAt, rejectProblems, validateAt } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import {
   accessLogs,

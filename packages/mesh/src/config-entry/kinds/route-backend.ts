@@ -1,8 +1,8 @@
 import { parseHostPort } from '@lictor/base';
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { isHttpLike } from '../../field-rules.ts';
 import { kept, list, object, string, toggle } from '../../fields.ts';
-import { quote, rejected } from '../../problems.ts';
+import { quote } from '../../problems.ts';
 import { findCaProblem } from './certificates.ts';
 
 const MAX_ALT_NAMES = 16;

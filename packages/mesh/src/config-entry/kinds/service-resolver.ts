@@ -1,9 +1,9 @@
-import { formatDuration, isSameName, type schema } from '@lictor/protocol/internal';
+import { formatDuration, isSameName, rejected, type schema } from '@lictor/protocol/internal';
 import { requireName, validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, duration, list, object, pointer, record, string, toggle } from '../../fields.ts';
 import { FilterError } from '../../filter/filter-error.ts';
 import { parseExpression } from '../../filter/parse.ts';
-import { invalidField, quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
+import { invalidField, quote, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { loadBalancer, validateLoadBalancer, validateLocalityMode } from './load-balancer.ts';
 

@@ -1,7 +1,7 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { countSet, findMethodsProblem, requireName, validateMeta } from '../../field-rules.ts';
 import { boolean, commonFields, duration, integer, kept, list, object, pointer, string, toggle } from '../../fields.ts';
-import { quote, rejected, rejectedAt, validateAt, validateEach } from '../../problems.ts';
+import { quote, rejectedAt, validateAt, validateEach } from '../../problems.ts';
 import { defineKind } from '../kind.ts';
 import { headerModifiers } from './common.ts';
 import { HOSTNAME, REDIRECT_PATH, validateLocation } from './http-route.ts';

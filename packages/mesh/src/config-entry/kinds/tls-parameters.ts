@@ -1,6 +1,5 @@
-import type { EdgeTlsParameters } from '@lictor/protocol/internal';
+import { type EdgeTlsParameters, rejected } from '@lictor/protocol/internal';
 import { boolean, kept, list, object, string, toggle } from '../../fields.ts';
-import { rejected } from '../../problems.ts';
 
 /** The Envoy secret discovery service from which a gateway gets its certificate. */
 export const sds = object({ ClusterName: string(), CertResource: string() });

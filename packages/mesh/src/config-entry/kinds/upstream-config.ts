@@ -1,6 +1,6 @@
-import type { schema } from '@lictor/protocol/internal';
+import { rejected, type schema } from '@lictor/protocol/internal';
 import { integer, kept, nanoseconds, nullPointer, object, pointer, string, unselectable } from '../../fields.ts';
-import { type FieldProblem, joinProblems, rejected } from '../../problems.ts';
+import { type FieldProblem, joinProblems } from '../../problems.ts';
 import { meshGateway } from './common.ts';
 
 export const passiveHealthCheck = object({

@@ -1,4 +1,4 @@
-import { countOf, type Examination, listOf, periodOf, shellWord, sizeOf } from '../examination.ts';
+import { countOf, type CheckRun, listOf, periodOf, shellWord, sizeOf } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 
 const SYNC_LOG_HINT = 'Its log has the error after "failed to sync remote state".';
@@ -18,17 +18,17 @@ const WARNING_SKEW_MS = 5000;
 /** Vault dates certificates back by 30 s, and the built-in CA by a minute. Beyond that, peers refuse new ones as not yet valid. */
 const CRITICAL_SKEW_MS = 30_000;
 
-export function checkGossip(facts: Facts, examination: Examination): string {
-  const members = examination.read(facts.members) ?? [];
-  const { answers = [], earlier = [], silent = [], unknown = [] } = examination.read(facts.survey) ?? {};
+export function checkGossip(facts: Facts, checkRun: CheckRun): string {
+  const members = checkRun.read(facts.members) ?? [];
+  const { answers = [], earlier = [], silent = [], unknown = [] } = checkRun.read(facts.survey) ?? {};
   const silentNames = new Set(silent);
   for (const { name, address, status } of members) {
     if (status === 'failed') {
       const remedy = `Start its agent, or open that port for UDP and TCP. If the node is gone, run \`lictor force-leave -prune ${shellWord(name)}\`.`;
-      examination.add('warning', name, `Gossip has declared the member at ${address} failed, so its services get no traffic.`, remedy);
+      checkRun.add('warning', name, `Gossip has declared the member at ${address} failed, so its services get no traffic.`, remedy);
     } else if (status === 'alive' && silentNames.has(name)) {
       const problem = `The member at ${address} counts as alive, but none of its datagrams reach ${facts.node}.`;
-      examination.add(
+      checkRun.add(
         'warning',
         name,
         problem,
@@ -36,13 +36,13 @@ export function checkGossip(facts: Facts, examination: Examination): string {
       );
     }
   }
-  if (unknown.length > 0) examination.leaveUnchecked(`no answer from ${listOf(unknown)}`);
+  if (unknown.length > 0) checkRun.leaveUnchecked(`no answer from ${listOf(unknown)}`);
   return `${facts.node} reaches ${countOf(answers.length + earlier.length, 'member')}, and none has failed`;
 }
 
 /** Compares with the median of the servers, which issue the certificates, and not with the asking agent, whose own clock may be the wrong one. */
-export function checkClocks(facts: Facts, examination: Examination): string {
-  const answers = examination.readAnswers(facts.survey);
+export function checkClocks(facts: Facts, checkRun: CheckRun): string {
+  const answers = checkRun.readAnswers(facts.survey);
   const servers = answers.filter(({ isServer }) => isServer);
   const sorted = (servers.length > 0 ? servers : answers).toSorted((one, other) => one.minOffsetMs - other.minOffsetMs);
   const reference = sorted[Math.floor((sorted.length - 1) / 2)];
@@ -52,7 +52,7 @@ export function checkClocks(facts: Facts, examination: Examination): string {
     const certainMs = Math.max(minOffsetMs - reference.maxOffsetMs, reference.minOffsetMs - maxOffsetMs);
     if (certainMs < WARNING_SKEW_MS) continue;
     const offsetMs = minOffsetMs - reference.minOffsetMs;
-    examination.add(
+    checkRun.add(
       certainMs < CRITICAL_SKEW_MS ? 'warning' : 'critical',
       node,
       `Its clock is ${periodOf(offsetMs)} ${offsetMs > 0 ? 'ahead of' : 'behind'} that of ${reference.node}. Certificates and tokens depend on the time.`,
@@ -62,10 +62,10 @@ export function checkClocks(facts: Facts, examination: Examination): string {
   return `the clocks agree within ${periodOf(WARNING_SKEW_MS)}`;
 }
 
-export function checkMemory(facts: Facts, examination: Examination): string {
+export function checkMemory(facts: Facts, checkRun: CheckRun): string {
   let servers = 0;
-  for (const { node, isServer, vitals } of examination.readAnswers(facts.survey)) {
-    if (isServer && vitals.server === undefined) examination.leaveUnchecked('servers of an earlier version do not report their memory');
+  for (const { node, isServer, vitals } of checkRun.readAnswers(facts.survey)) {
+    if (isServer && vitals.server === undefined) checkRun.leaveUnchecked('servers of an earlier version do not report their memory');
     const memory = vitals.server?.memory ?? null;
     if (memory === null) continue;
     servers++;
@@ -73,7 +73,7 @@ export function checkMemory(facts: Facts, examination: Examination): string {
     const { name, remedy } = MEMORY_LIMITS[memory.kind];
     const harm = memory.level === 'full' ? 'Writes that add data are refused.' : 'Near the limit, writes that add data will be refused.';
     const problem = `It has little memory left: it uses ${sizeOf(memory.usedBytes)} of ${sizeOf(memory.limitBytes)} of ${name}. ${harm}`;
-    examination.add(
+    checkRun.add(
       memory.level === 'full' ? 'critical' : 'warning',
       node,
       problem,
@@ -83,11 +83,11 @@ export function checkMemory(facts: Facts, examination: Examination): string {
   return `there is enough on ${countOf(servers, 'server')}`;
 }
 
-export function checkVersions(facts: Facts, examination: Examination): string {
-  const survey = examination.read(facts.survey);
+export function checkVersions(facts: Facts, checkRun: CheckRun): string {
+  const survey = checkRun.read(facts.survey);
   if (survey === undefined) return '';
   const unanswered = [...survey.silent, ...survey.unknown];
-  if (unanswered.length > 0) examination.leaveUnchecked(`no answer from ${listOf(unanswered)}`);
+  if (unanswered.length > 0) checkRun.leaveUnchecked(`no answer from ${listOf(unanswered)}`);
   const agents = [
     ...survey.answers.map(({ node, vitals: { version } }) => ({ node, version })),
     ...survey.earlier.map((node) => ({ node, version: FIRST_VERSION })),
@@ -97,19 +97,19 @@ export function checkVersions(facts: Facts, examination: Examination): string {
   for (const version of older) {
     const nodes = (byVersion.get(version) ?? []).map(({ node }) => node);
     const problem = `Version ${version} runs on ${listOf(nodes)}, and ${newest} elsewhere. New replicated features wait for the oldest server.`;
-    examination.add('warning', 'cluster', problem, 'Finish the upgrade: first the servers, one at a time, and then the client agents.');
+    checkRun.add('warning', 'cluster', problem, 'Finish the upgrade: first the servers, one at a time, and then the client agents.');
   }
   return `all agents run ${newest}`;
 }
 
-export function checkSync(facts: Facts, examination: Examination): string {
-  const answers = examination.readAnswers(facts.survey);
+export function checkSync(facts: Facts, checkRun: CheckRun): string {
+  const answers = checkRun.readAnswers(facts.survey);
   const hasLeader = 'value' in facts.leader && facts.leader.value !== '';
   for (const { node, vitals } of answers) {
     const { syncError, deniedWrites } = vitals;
     if (deniedWrites > 0) {
       const problem = `ACLs deny ${countOf(deniedWrites, 'write')} of the agent, so the catalog differs from what is registered with it.`;
-      examination.add('warning', node, problem, `${TOKEN_REMEDY} Its log names each write as "blocked by ACLs".`);
+      checkRun.add('warning', node, problem, `${TOKEN_REMEDY} Its log names each write as "blocked by ACLs".`);
     }
     // Without a leader every agent fails, and the check of the quorum has the one cause.
     if (syncError === '' || !hasLeader) continue;
@@ -117,13 +117,13 @@ export function checkSync(facts: Facts, examination: Examination): string {
       syncError === 'permission-denied'
         ? TOKEN_REMEDY
         : 'Check that it reaches the RPC port of the servers, and that its node name is unique.';
-    examination.add(
+    checkRun.add(
       'warning',
       node,
       `Its last sync failed (${syncError}), so the catalog misses changes of its services and checks.`,
       `${remedy} ${SYNC_LOG_HINT}`,
     );
   }
-  if (!hasLeader) examination.leaveUnchecked('no agent can sync without a leader');
+  if (!hasLeader) checkRun.leaveUnchecked('no agent can sync without a leader');
   return `the last sync of ${countOf(answers.length, 'agent')} has succeeded`;
 }

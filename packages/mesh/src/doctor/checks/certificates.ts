@@ -1,5 +1,5 @@
 import { type CertificateLife, expiresSoon } from '@lictor/protocol/internal';
-import { type Examination, periodOf } from '../examination.ts';
+import { type CheckRun, periodOf } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 
 /** An agent renews its own certificate before 90 % of its lifetime have passed, so only a smaller rest shows that the renewal fails. */
@@ -12,20 +12,20 @@ const REMEDIES = {
   file: 'Replace the file, for example with `lictor tls cert create`, and run `lictor reload` on the node.',
 } as const;
 
-export function checkCertificates(facts: Facts, examination: Examination): string {
+export function checkCertificates(facts: Facts, checkRun: CheckRun): string {
   const { nowMs } = facts;
   let firstEndMs = Infinity;
   const examine = (subject: string, what: string, life: CertificateLife, kind: keyof typeof REMEDIES): void => {
     const leftMs = life.notAfterMs - nowMs;
     if (kind !== 'renewed') firstEndMs = Math.min(firstEndMs, life.notAfterMs);
     const isDue = kind === 'renewed' ? leftMs < OVERDUE_SHARE * (life.notAfterMs - life.notBeforeMs) : expiresSoon(life, nowMs);
-    if (leftMs <= 0) examination.add('critical', subject, `${what} expired ${periodOf(leftMs)} ago.`, REMEDIES[kind]);
-    else if (isDue) examination.add('warning', subject, `${what} expires in ${periodOf(leftMs)}.`, REMEDIES[kind]);
+    if (leftMs <= 0) checkRun.add('critical', subject, `${what} expired ${periodOf(leftMs)} ago.`, REMEDIES[kind]);
+    else if (isDue) checkRun.add('warning', subject, `${what} expires in ${periodOf(leftMs)}.`, REMEDIES[kind]);
   };
-  const { root, intermediate } = examination.read(facts.authorities) ?? {};
+  const { root, intermediate } = checkRun.read(facts.authorities) ?? {};
   if (root !== undefined) examine('cluster', 'The root certificate of the mesh', root, 'root');
   if (intermediate !== undefined) examine('cluster', 'The signing certificate of the mesh', intermediate, 'intermediate');
-  for (const { node, vitals } of examination.readAnswers(facts.survey)) {
+  for (const { node, vitals } of checkRun.readAnswers(facts.survey)) {
     for (const certificate of vitals.certificates) {
       examine(node, `Its ${certificate.use}`, certificate, certificate.isRenewed ? 'renewed' : 'file');
     }

@@ -1,5 +1,5 @@
 import { describeDiskFault, type ServerVitals } from '@lictor/protocol/internal';
-import { countOf, type Examination, sizeOf } from '../examination.ts';
+import { countOf, type CheckRun, sizeOf } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 
 const GIB = 1024 ** 3;
@@ -21,15 +21,15 @@ const REMEDIES: Readonly<Record<string, string>> = {
   ENFILE: 'Raise `fs.file-max`.',
 };
 
-export function checkDisks(facts: Facts, examination: Examination): string {
-  const answers = examination.readAnswers(facts.survey);
+export function checkDisks(facts: Facts, checkRun: CheckRun): string {
+  const answers = checkRun.readAnswers(facts.survey);
   for (const { node, isServer, vitals } of answers) {
-    if (vitals.server !== undefined) checkWrites(node, vitals.server, examination);
+    if (vitals.server !== undefined) checkWrites(node, vitals.server, checkRun);
     if (vitals.diskError !== '') {
       const problem = `The file system of its \`data_dir\` cannot be examined: ${vitals.diskError}.`;
       // A disk that answers late may only be busy.
       const severity = vitals.diskError === 'ETIMEDOUT' ? 'warning' : 'critical';
-      examination.add(severity, node, problem, 'Check that the folder exists, and that its disk is mounted and answers.');
+      checkRun.add(severity, node, problem, 'Check that the folder exists, and that its disk is mounted and answers.');
     }
     if (vitals.disk === null) continue;
     const { freeBytes, totalBytes, freeInodes, totalInodes } = vitals.disk;
@@ -37,29 +37,29 @@ export function checkDisks(facts: Facts, examination: Examination): string {
     const limit = LIMITS.find(({ share, bytes }) => freeBytes < Math.min(bytes, share * totalBytes));
     if (limit !== undefined) {
       const problem = `Only ${sizeOf(freeBytes)} of ${sizeOf(totalBytes)} are free for its \`data_dir\`. ${harm}`;
-      examination.add(limit.severity, node, problem, FREE_SPACE);
+      checkRun.add(limit.severity, node, problem, FREE_SPACE);
     }
     if (freeInodes < Math.min(MIN_FREE_INODES, totalInodes / 10)) {
       const problem = `Only ${freeInodes} of ${totalInodes} inodes are free for its \`data_dir\`. ${harm}`;
-      examination.add(freeInodes === 0 ? 'critical' : 'warning', node, problem, 'Delete files that nothing needs, outside of `data_dir`.');
+      checkRun.add(freeInodes === 0 ? 'critical' : 'warning', node, problem, 'Delete files that nothing needs, outside of `data_dir`.');
     }
   }
   const disks = answers.filter(({ vitals }) => vitals.disk !== null).length;
   return disks === 0 ? 'no agent has a data_dir' : `there is room on ${countOf(disks, 'disk')}`;
 }
 
-function checkWrites(node: string, { logFault, snapshotFault, logWriteMs }: ServerVitals, examination: Examination): void {
+function checkWrites(node: string, { logFault, snapshotFault, logWriteMs }: ServerVitals, checkRun: CheckRun): void {
   const remedyOf = (fault: string): string => REMEDIES[fault] ?? "Read the server's log and that of its kernel, and repair the disk.";
   if (logFault !== '') {
     const problem = `It cannot write its Raft log, and takes no part: ${describeDiskFault(logFault)}.`;
-    examination.add('critical', node, problem, `${remedyOf(logFault)} The server then returns by itself.`);
+    checkRun.add('critical', node, problem, `${remedyOf(logFault)} The server then returns by itself.`);
   } else if (snapshotFault !== '') {
     const problem = `Its last Raft snapshot has failed, so its log keeps growing: ${describeDiskFault(snapshotFault)}.`;
-    examination.add('warning', node, problem, remedyOf(snapshotFault));
+    checkRun.add('warning', node, problem, remedyOf(snapshotFault));
   }
   if (logWriteMs >= SLOW_MS.warning) {
     const problem = `Its disk is slow: a write of the Raft log takes ${logWriteMs} ms, and each commit waits for the disks of a majority.`;
     const remedy = 'Give `data_dir` a faster disk, or one that nothing else uses. On a cloud volume, raise the limit of I/O operations.';
-    examination.add(logWriteMs >= SLOW_MS.critical ? 'critical' : 'warning', node, problem, remedy);
+    checkRun.add(logWriteMs >= SLOW_MS.critical ? 'critical' : 'warning', node, problem, remedy);
   }
 }

@@ -1,28 +1,28 @@
 import { describeDiskFault } from '@lictor/protocol/internal';
-import { countOf, type Examination, listOf, shellWord } from '../examination.ts';
+import { countOf, type CheckRun, listOf, shellWord } from '../check-run.ts';
 import type { Facts, ServerFact } from '../facts.ts';
 
 const SEE_DISKS = 'The check `disks` has the remedy.';
 const RECOVER = 'If a majority is lost for good, stop the others and run `lictor operator recover`.';
 
-export function checkQuorum(facts: Facts, examination: Examination): string {
+export function checkQuorum(facts: Facts, checkRun: CheckRun): string {
   if ('missing' in facts.leader) {
     const problem = `No server answers ${facts.node}: ${facts.leader.missing}.${describeGossip(facts)}`;
     const remedy = facts.leader.missing.includes('cannot write its Raft log')
       ? 'Give the disks of the servers room, or repair them. The servers then return by themselves.'
       : "Start the servers. If they run, check this agent's `retry_join`, TLS files and way to their RPC port.";
-    examination.add('critical', 'cluster', problem, remedy);
+    checkRun.add('critical', 'cluster', problem, remedy);
     return '';
   }
-  const servers = examination.read(facts.servers);
-  if (facts.leader.value === '') explainNoLeader(facts, servers, examination);
-  else if (servers !== undefined) return checkMargin(servers, logFaultsOf(facts), examination);
+  const servers = checkRun.read(facts.servers);
+  if (facts.leader.value === '') explainNoLeader(facts, servers, checkRun);
+  else if (servers !== undefined) return checkMargin(servers, logFaultsOf(facts), checkRun);
   return '';
 }
 
-function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefined, examination: Examination): void {
+function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefined, checkRun: CheckRun): void {
   const add = (cause: string, remedy: string): void =>
-    examination.add('critical', 'cluster', `There is no leader, so writes and default reads fail.${cause}`, remedy);
+    checkRun.add('critical', 'cluster', `There is no leader, so writes and default reads fail.${cause}`, remedy);
   const faults = [...logFaultsOf(facts)].map(([name, fault]) => ` ${name} cannot write its Raft log: ${describeDiskFault(fault)}.`);
   if (faults.length > 0) return add(`${faults.join('')}${describeGossip(facts)}`, SEE_DISKS);
   if (servers === undefined) return add(describeGossip(facts), `Start the servers that are down. ${RECOVER}`);
@@ -43,23 +43,18 @@ function explainNoLeader(facts: Facts, servers: readonly ServerFact[] | undefine
   );
 }
 
-function checkMargin(servers: readonly ServerFact[], faults: ReadonlyMap<string, string>, examination: Examination): string {
+function checkMargin(servers: readonly ServerFact[], faults: ReadonlyMap<string, string>, checkRun: CheckRun): string {
   for (const { Name, Address, Healthy, NodeStatus } of servers) {
     if (Healthy) continue;
     const fault = faults.get(Name);
     if (fault !== undefined) {
-      examination.add('warning', Name, `The server cannot write its Raft log: ${describeDiskFault(fault)}.`, SEE_DISKS);
+      checkRun.add('warning', Name, `The server cannot write its Raft log: ${describeDiskFault(fault)}.`, SEE_DISKS);
     } else if (NodeStatus === 'alive') {
       const problem = 'The server is unhealthy: it lags behind the leader, or has no contact with it.';
-      examination.add(
-        'warning',
-        Name,
-        problem,
-        'Check its disk, load and network. `lictor operator autopilot state` shows how far it lags.',
-      );
+      checkRun.add('warning', Name, problem, 'Check its disk, load and network. `lictor operator autopilot state` shows how far it lags.');
     } else {
       const remedy = `Start it. If it does not return, run \`lictor operator raft remove-peer -address ${shellWord(Address)}\`.`;
-      examination.add('warning', Name, 'The server is down, or cannot be reached.', remedy);
+      checkRun.add('warning', Name, 'The server is down, or cannot be reached.', remedy);
     }
   }
   // An operator who runs a single server has chosen to tolerate no failure.
@@ -70,12 +65,7 @@ function checkMargin(servers: readonly ServerFact[], faults: ReadonlyMap<string,
   const margin = healthy - quorumOf(voters);
   if (margin <= 0) {
     const problem = `${state}, and the quorum is ${quorumOf(voters)}: the next failure stops all writes.`;
-    examination.add(
-      'warning',
-      'cluster',
-      problem,
-      'Repair or add servers until three or five are healthy voters. Restart none before that.',
-    );
+    checkRun.add('warning', 'cluster', problem, 'Repair or add servers until three or five are healthy voters. Restart none before that.');
   }
   return `${state}, and ${margin} can fail`;
 }

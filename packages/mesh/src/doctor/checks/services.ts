@@ -1,5 +1,5 @@
 import type { UnusedEntry } from '@lictor/protocol/internal';
-import { type Examination, shellWord } from '../examination.ts';
+import { type CheckRun, shellWord } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 
 const PROBLEMS: Readonly<Record<UnusedEntry['lacks'], string>> = {
@@ -9,19 +9,19 @@ const PROBLEMS: Readonly<Record<UnusedEntry['lacks'], string>> = {
   reference: 'No other entry refers to it.',
 };
 
-export function checkSidecars(facts: Facts, examination: Examination): string {
-  for (const { node, id, check, output } of examination.readExcerpt(facts.stoppedProxies)) {
-    examination.add(
+export function checkSidecars(facts: Facts, checkRun: CheckRun): string {
+  for (const { node, id, check, output } of checkRun.readExcerpt(facts.stoppedProxies)) {
+    checkRun.add(
       'warning',
       `${node}/${id}`,
       `The proxy is registered, and fails its check ${JSON.stringify(check)}${output === '' ? '.' : `: ${output}`}`,
       `Start the proxy on ${node}. If it is not needed any more, run \`lictor services deregister -id ${shellWord(id)}\` there.`,
     );
   }
-  for (const { node, vitals } of examination.readAnswers(facts.survey)) {
+  for (const { node, vitals } of checkRun.readAnswers(facts.survey)) {
     if (vitals.absentProxies === 0) continue;
     const problem = `Registered proxies that are not connected to the agent and have no check, so that they still get calls: ${vitals.absentProxies}.`;
-    examination.add(
+    checkRun.add(
       'warning',
       node,
       problem,
@@ -31,10 +31,10 @@ export function checkSidecars(facts: Facts, examination: Examination): string {
   return 'no registered sidecar or gateway is down';
 }
 
-export function checkUpstreams(facts: Facts, examination: Examination): string {
-  for (const { source, upstream, destination, reason } of examination.readExcerpt(facts.deniedUpstreams)) {
+export function checkUpstreams(facts: Facts, checkRun: CheckRun): string {
+  for (const { source, upstream, destination, reason } of checkRun.readExcerpt(facts.deniedUpstreams)) {
     const way = upstream === destination ? `has the upstream ${upstream}` : `has the upstream ${upstream}, which leads to ${destination}`;
-    examination.add(
+    checkRun.add(
       'warning',
       `${source} => ${destination}`,
       `${source} ${way}, and all its calls there are denied (${reason}).`,
@@ -45,10 +45,10 @@ export function checkUpstreams(facts: Facts, examination: Examination): string {
 }
 
 /** The findings are only information, because an entry may be written ahead of its service, or for another datacenter. */
-export function checkEntries(facts: Facts, examination: Examination): string {
-  for (const { kind, name, lacks } of examination.readExcerpt(facts.unusedEntries)) {
+export function checkEntries(facts: Facts, checkRun: CheckRun): string {
+  for (const { kind, name, lacks } of checkRun.readExcerpt(facts.unusedEntries)) {
     const command = `lictor config delete -kind ${kind} -name ${shellWord(name)}`;
-    examination.add(
+    checkRun.add(
       'info',
       `${kind}/${name}`,
       PROBLEMS[lacks],

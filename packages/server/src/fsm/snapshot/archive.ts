@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { type Clock, mapInSteps, messageOf, type Parts, partsOf, type Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
-import { assert, LictorError, type RaftConfiguration } from '@lictor/protocol/internal';
+import { assert, LictorError, type RaftConfiguration, rejected } from '@lictor/protocol/internal';
 import { extract, pack } from 'tar-stream';
 import { ALL_TABLES } from '../../state/tables/index.ts';
 import { SnapshotDecoder } from './decode.ts';
@@ -245,7 +245,7 @@ async function* unpack(archive: Parts, slices: SliceQueue): AsyncGenerator<Uint8
   } catch (error) {
     if (error instanceof LictorError) throw error;
     const what = isTar ? 'failed reading snapshot' : 'the file inside is no tar archive';
-    throw rejected(`failed to read snapshot file: ${what}: ${reasonOf(error)}`, error);
+    throw rejected(`failed to read snapshot file: ${what}: ${reasonOf(error)}`, { cause: error });
   }
   verify(files);
   return readMeta(files.get(META)?.text ?? '');
@@ -291,7 +291,9 @@ function readMeta(text: string): SnapshotMeta {
   try {
     meta = JSON.parse(text) as Partial<SnapshotMeta> | null;
   } catch (error) {
-    throw rejected(`failed to read snapshot file: failed to decode snapshot metadata: ${reasonOf(error).replaceAll(/\s+/g, ' ')}`, error);
+    throw rejected(`failed to read snapshot file: failed to decode snapshot metadata: ${reasonOf(error).replaceAll(/\s+/g, ' ')}`, {
+      cause: error,
+    });
   }
   if (typeof meta?.ID !== 'string') throw rejected('failed to read snapshot file: failed to decode snapshot metadata: no ID');
   return meta as SnapshotMeta;
@@ -299,10 +301,6 @@ function readMeta(text: string): SnapshotMeta {
 
 function corrupt(why: string): LictorError {
   return rejected(`failed to read snapshot file: failed checking integrity of snapshot: ${why}`);
-}
-
-function rejected(message: string, cause?: unknown): LictorError {
-  return new LictorError('rejected', message, { cause });
 }
 
 /** Like `verifyArchive`, for an archive and a state that fit into memory. */

@@ -10,14 +10,14 @@ import {
 import type { Fact, Facts } from './facts.ts';
 
 /** A check notes what it finds, and returns the summary that is shown if it passes. It depends on nothing but the facts. */
-export type Check = (facts: Facts, examination: Examination) => string;
+export type Check = (facts: Facts, examination: CheckRun) => string;
 
 const SEVERITIES: readonly DoctorFinding['Severity'][] = ['critical', 'warning', 'info'];
 const MAX_LISTED_NAMES = 5;
 const DAY_MS = 86_400_000;
 
 /** Collects the outcome of one check. A check reads facts through it, so that a missing fact cannot pass unnoticed. */
-export class Examination {
+export class CheckRun {
   readonly #findings: DoctorFinding[] = [];
   readonly #unchecked = new Set<string>();
   #omitted = 0;
