@@ -230,6 +230,27 @@ describe('cloud', () => {
   });
 });
 
+describe('released internals', () => {
+  it('are used by no package, which takes them from `/internal`', () => {
+    const deprecated = new Map(
+      production
+        .filter(({ path, packageName }) => path === `packages/${packageName}/src/deprecated.ts`)
+        .map(({ packageName, text }) => [packageName, [...text.matchAll(/(\w+),$/gm)].map(([, name]) => name)]),
+    );
+    expect(deprecated.get('mesh')).toContain('RemoteTokens');
+    const wrong = production
+      .filter(({ path }) => !path.endsWith('/deprecated.ts'))
+      .flatMap(({ path, text }) =>
+        [...text.matchAll(/import (?:type )?\{([^}]*)\} from '@lictor\/([\w-]+)'/g)].flatMap(([, names = '', from = '']) =>
+          [...names.matchAll(/(?<! as )\b\w+/g)]
+            .filter(([name]) => deprecated.get(from)?.includes(name))
+            .map(([name]) => `${path}: ${name} of ${from}`),
+        ),
+      );
+    expect(wrong).toEqual([]);
+  });
+});
+
 describe('folders', () => {
   it.each(Object.entries(LAYERS))('of %s import only the layers that they may', (packageName, layers) => {
     const wrong = folderArrows(packageName).filter(({ from, to }) => isFolder(from) && !layers[from]?.includes(to));

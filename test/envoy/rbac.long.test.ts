@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { canonicaliseRequest, type Decision, evaluateIntention, hasPathRule } from '@lictor/mesh/internal';
 import { createTestCa, subjectAltNameExtension, type TestLeaf } from '@lictor/pki/testing';
 import { type AuditScope, decode, type InboundSnapshot, intention, nodeService, type ProxySnapshot } from '@lictor/protocol/internal';
-import { volume } from '@lictor/test-kit';
 import { buildResources } from '@lictor/xds/internal';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -23,9 +22,6 @@ type Rules = Pick<InboundSnapshot, 'Protocol' | 'DefaultAllow' | 'Intentions'> &
 type Question = Sample<typeof plainRequests> & { readonly peer?: string; readonly clientCert?: string };
 
 const seed = Number(process.env['LICTOR_RBAC_SEED'] ?? 1);
-const RANDOM_SETS = volume(45, 150);
-/** The least counts of outcomes below are those of the full volume, and shrink with it. */
-const SHARE = RANDOM_SETS / 150;
 const REQUESTS_PER_SET = 50;
 const alternating = Array.from({ length: 200 }, (_, at) => ({ Action: at % 2 === 0 ? 'allow' : 'deny', HTTP: { PathExact: `/${at}` } }));
 const SETS: readonly Rules[] = [
@@ -40,7 +36,7 @@ const SETS: readonly Rules[] = [
     DefaultAllow: true,
     Intentions: [decode(intention, { SourceName: 'web', DestinationName: 'api', Permissions: [{ Action: 'deny', HTTP }] })],
   })),
-  ...fc.sample(ruleSets, { seed, numRuns: RANDOM_SETS }),
+  ...fc.sample(ruleSets, { seed, numRuns: 150 }),
 ];
 
 /** The rules of a service that is exported to east and west. Their listeners follow those of `SETS`. */
@@ -211,9 +207,9 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       if ((lastShadowResult === 'denied') !== isAudited) expect.fail(`audited ${isAudited}: ${JSON.stringify({ question, rules })}`);
       if (isAudited) counts.audited++;
     }
-    expect(counts.decidedByToken).toBeGreaterThan(10 * SHARE);
-    expect(counts.audited).toBeGreaterThan(400 * SHARE);
-    expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(1500 * SHARE);
+    expect(counts.decidedByToken).toBeGreaterThan(10);
+    expect(counts.audited).toBeGreaterThan(400);
+    expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(1500);
   });
 
   it('forwards no evasive request that the evaluator denies', async () => {
@@ -225,7 +221,7 @@ describe.skipIf(ENVOY === undefined)('real Envoy, with a listener for each of ma
       const forms = question.tiers.length > 1 ? [question.tiers, [question.tiers.join()]] : [question.tiers];
       if (!forms.some((tiers) => oracle(rules, { ...question, target, tiers }))) expect.fail(JSON.stringify({ question, target, rules }));
     }
-    expect(allowed).toBeGreaterThan(1000 * SHARE);
+    expect(allowed).toBeGreaterThan(1000);
   });
 
   it.each(['another namespace', 'another trust domain'])('denies a caller of %s although the default allows', async (caller) => {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { stringifyJson } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 
 // This file decides which changes of Consul are repeated in Lictor. It compares Consul with what was copied, and not with Lictor's content,
 // so a write to Lictor stays until Consul changes the same row.

@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { type Backoff, type BlockingQuery, type Clock, followQuery, longestBackoffMs } from '@lictor/base';
 import type { KvEntry } from '@lictor/protocol/internal';
-import { type Answer, eventIndex, type LictorClient, type QueryOptions, stringifyJson, type UserEvent } from '@lictor/sdk';
-import { indexCursorOf } from '@lictor/sdk/internal';
+import { type Answer, eventIndex, type LictorClient, type QueryOptions, type UserEvent } from '@lictor/sdk';
+import { indexCursorOf, stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure } from '../framework/command.ts';
 import { sortMaps } from '../text/go-maps.ts';
 

@@ -1,5 +1,6 @@
 import { systemClock } from '@lictor/base/system';
-import { type Answer, parseBool, stringifyJson } from '@lictor/sdk';
+import type { Answer } from '@lictor/sdk';
+import { parseBool, stringifyJson } from '@lictor/sdk/internal';
 import { startChild } from '../framework/child-process.ts';
 import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../framework/command.ts';
 import { booleanFlag, listFlag, stringFlag } from '../framework/flags.ts';

@@ -1,5 +1,5 @@
 import { adviseDuration, closestTo, parseDuration } from '@lictor/protocol/internal';
-import { parseBool } from '@lictor/sdk';
+import { parseBool } from '@lictor/sdk/internal';
 
 /**
  * A flag in Go's syntax: `-x`, `--x`, `-x=value` or `-x value`. A boolean takes a value only after `=`, and parsing stops at the first

@@ -1,5 +1,6 @@
 import { type Consistency, Secret } from '@lictor/protocol/internal';
-import { type ClientConfig, configFromEnvironment, createClient, type LictorClient, readTokenFile } from '@lictor/sdk';
+import { type ClientConfig, configFromEnvironment, createClient, type LictorClient } from '@lictor/sdk';
+import { readTokenFile } from '@lictor/sdk/internal';
 import { booleanFlag, type FlagValues, stringFlag } from './flags.ts';
 import { type Io, printError } from './io.ts';
 

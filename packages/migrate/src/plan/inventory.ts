@@ -1,7 +1,8 @@
-import { apiPath, type ConfigEntryInput } from '@lictor/sdk';
+import type { ConfigEntryInput } from '@lictor/sdk';
+import { apiPath } from '@lictor/sdk/internal';
 import { attemptEach } from '../attempt.ts';
 import { type CatalogNode, nodeListing } from '../catalog/nodes.ts';
-import { CONSISTENT, readClusterSettings, type Settings, type Cluster, ignoreApiError } from '../cluster.ts';
+import { type Cluster, CONSISTENT, ignoreApiError, readClusterSettings, type Settings } from '../cluster.ts';
 import { entryListings, writableEntry } from '../resources/config-entries.ts';
 import { kvListing } from '../resources/kv.ts';
 import { describeProblem } from '../task.ts';

@@ -1,9 +1,9 @@
 import { GLOBAL_MANAGEMENT_POLICY_ID, GLOBAL_READ_ONLY_POLICY_ID } from '@lictor/protocol/internal';
-import { apiPath } from '@lictor/sdk';
+import { apiPath } from '@lictor/sdk/internal';
 import { attemptEach, DeferredChange } from '../attempt.ts';
 import type { Row } from '../changes.ts';
+import { type Cluster, CONSISTENT, ignoreApiError } from '../cluster.ts';
 import type { ReplicatedResource } from '../replicator.ts';
-import { CONSISTENT, type Cluster, ignoreApiError } from '../cluster.ts';
 import type { Listing, Problem } from '../task.ts';
 
 /** The kinds by their name in paths. Each links only to kinds above it. `imports` is the member of PUT /v1/internal/acl/import. */

@@ -1,9 +1,10 @@
 import { CONFIG_ENTRY_KINDS } from '@lictor/protocol/internal';
-import { ApiError, apiPath, type ConfigEntryInput, type LictorClient } from '@lictor/sdk';
+import { ApiError, type ConfigEntryInput, type LictorClient } from '@lictor/sdk';
+import { apiPath } from '@lictor/sdk/internal';
 import { attemptEach } from '../attempt.ts';
 import { digestOf, type Row } from '../changes.ts';
+import { type Cluster, CONSISTENT, ignoreApiError } from '../cluster.ts';
 import type { ReplicatedResource } from '../replicator.ts';
-import { CONSISTENT, type Cluster, ignoreApiError } from '../cluster.ts';
 import type { Listing, Problem } from '../task.ts';
 import { groupIntentions, type IntentionsEntry, isSameLegacyEntry, type LegacyIntention, withoutLegacyFields } from './intentions.ts';
 

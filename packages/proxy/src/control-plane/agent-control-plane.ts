@@ -9,7 +9,8 @@ import {
   type StrictService,
   type Weights,
 } from '@lictor/protocol/internal';
-import { type Answer, type ApiCheckServiceNode, ApiError, apiPath, type LictorClient, type QueryOptions } from '@lictor/sdk';
+import { type Answer, type ApiCheckServiceNode, ApiError, type LictorClient, type QueryOptions } from '@lictor/sdk';
+import { apiPath } from '@lictor/sdk/internal';
 import type { ControlPlane, IntentionSet, ProxyRegistration, Read } from './control-plane.ts';
 import { readStream } from './snapshot-control-plane.ts';
 

@@ -1,5 +1,6 @@
 import { formatDuration, parseInput } from '@lictor/protocol/internal';
-import { type ApiAuthMethod, type AuthMethodInput, type AuthMethodSummary, stringifyJson } from '@lictor/sdk';
+import type { ApiAuthMethod, AuthMethodInput, AuthMethodSummary } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, type Invocation, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument } from '../../framework/data-source.ts';
 import { durationFlag, stringFlag } from '../../framework/flags.ts';

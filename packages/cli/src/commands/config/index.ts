@@ -1,4 +1,4 @@
-import { stringifyJson } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { booleanFlag, stringFlag, uint64Flag } from '../../framework/flags.ts';

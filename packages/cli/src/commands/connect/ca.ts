@@ -1,5 +1,5 @@
 import { caLifetimes, parseInput, schema } from '@lictor/protocol/internal';
-import { stringifyJson } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextFile } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { KvEntry } from '@lictor/protocol/internal';
-import { stringifyJson } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, defineApiCommand, describeError, limitArguments, withErrorPrefix } from '../../framework/command.ts';
 import { loadDataSource } from '../../framework/data-source.ts';
 import { booleanFlag, stringFlag, uint64Flag } from '../../framework/flags.ts';

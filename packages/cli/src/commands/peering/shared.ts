@@ -1,5 +1,6 @@
 import type { Peering } from '@lictor/protocol/internal';
-import { type LictorClient, stringifyJson } from '@lictor/sdk';
+import type { LictorClient } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure, withErrorPrefix } from '../../framework/command.ts';
 import { mapFlag, stringFlag } from '../../framework/flags.ts';
 import { type Io, print } from '../../framework/io.ts';

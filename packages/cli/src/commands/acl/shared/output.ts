@@ -1,7 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { isObject } from '@lictor/base';
 import type { AclLink } from '@lictor/protocol/internal';
-import { type ApiGrants, type ApiToken, type NodeIdentity, type ServiceIdentity, stringifyJson, type TemplatedPolicy } from '@lictor/sdk';
+import type { ApiGrants, ApiToken, NodeIdentity, ServiceIdentity, TemplatedPolicy } from '@lictor/sdk';
+import { stringifyJson } from '@lictor/sdk/internal';
 import { booleanFlag, type Flag, FlagError, formatFlag } from '../../../framework/flags.ts';
 import { type Io, print } from '../../../framework/io.ts';
 import { sortMaps } from '../../../text/go-maps.ts';
