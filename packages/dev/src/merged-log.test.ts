@@ -77,10 +77,15 @@ describe('the events of the mesh', () => {
     events.onCall({ ...DENIAL, direction: 'upstream' });
     events.onLog('info', 'Synced service', {});
     events.onLog('error', 'authz call denied', {});
-    events.onLog('warn', 'Check is now critical', { check: 'explained' });
-    events.onLog('warn', 'Check is now critical', { check: 'health:api' });
+    events.onLog('warn', 'Check is now critical', { check: 'explained', status: 'critical' });
+    events.onLog('warn', 'Check is now critical', { check: 'health:api', status: 'critical' });
     events.onLog('error', 'failed to dial', { proxy: 'web-proxy', upstream: 'db', error: 'no healthy instance' });
-    events.onLog('error', 'failed to dial', { proxy: 'web-proxy', upstream: 'db', error: 'refused by db: Matched L4 intention' });
+    events.onLog('error', 'failed to dial', {
+      proxy: 'web-proxy',
+      upstream: 'db',
+      error: 'refused by db: Matched L4 intention',
+      denied: true,
+    });
     events.onLog('error', 'failed to start upstream', { error: new Error('in use') });
     expect(told).toEqual([
       'the check health:api is critical',

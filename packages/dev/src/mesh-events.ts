@@ -13,10 +13,6 @@ const MAX_REMEMBERED = 1000;
 const DEFAULT_RULE = 'Default behavior configured by ACLs';
 /** Lines of the log that say what an access record says better, that follow from a program's end, or that a caller of the API gets too. */
 const REDUNDANT_MESSAGES = ['authz call denied', 'connection denied', 'connection revoked', 'ejected an instance', 'Request error'];
-/** The line `failed to dial` has no field that tells a denial from another refusal. */
-const NAMES_A_RULE = /Matched L[47] intention|Default behavior/;
-/** The line has the check in a field, but not its status. */
-const CHECK_FAILED = /^Check is now (\w+)/;
 
 export interface MeshEventsDeps {
   readonly log: Pick<MergedLog, 'notice'>;
@@ -55,13 +51,12 @@ export class MeshEvents {
 
   onLog(level: LogLevel, message: string, fields: LogFields): void {
     if ((level !== 'warn' && level !== 'error') || REDUNDANT_MESSAGES.some((start) => message.startsWith(start))) return;
-    const { proxy, check, upstream, error } = fields;
-    const status = CHECK_FAILED.exec(message)?.[1];
-    if (status !== undefined) {
-      if (!this.#deps.isExplained(String(check))) this.#warn(`the check ${String(check)} is ${status}`);
+    const { proxy, check, upstream, error, status, denied } = fields;
+    if (typeof check === 'string' && typeof status === 'string') {
+      if (!this.#deps.isExplained(check)) this.#warn(`the check ${check} is ${status}`);
     } else if (message === 'failed to dial') {
       // Both sidecars log this, and only the caller's line names the upstream. A denial is reported by its access record.
-      if (typeof upstream === 'string' && !NAMES_A_RULE.test(String(error)))
+      if (typeof upstream === 'string' && denied !== true)
         this.#warn(`${this.#deps.serviceOf(String(proxy))} cannot reach ${upstream}: ${String(error)}`);
     } else {
       const details = Object.entries(jsonFields(fields)).map(([key, value]) => ` ${key}=${JSON.stringify(value)}`);

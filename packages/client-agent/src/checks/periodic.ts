@@ -90,7 +90,7 @@ export class PeriodicCheck implements CheckRunner {
       return;
     }
     if (status === 'passing') logger.debug('Check status updated', { check: checkId, status });
-    else logger.warn(`Check is now ${status}`, { check: checkId });
+    else logger.warn(`Check is now ${status}`, { check: checkId, status });
     publish(status, result.output);
   }
 }

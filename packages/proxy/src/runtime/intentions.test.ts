@@ -25,7 +25,7 @@ describe('an intention that denies', () => {
     const denied = await logged(socat.log, 'authz call denied');
     expect(denied).toMatchObject({ level: 'error', name: 'proxy.connect', fields: { service: 'socat' } });
     expect(denied.fields['reason']).toMatch(/^Matched L4 intention: default\/web => default\/socat \(.*DENY\)$/);
-    await logged(web.log, 'failed to dial', String(denied.fields['reason']));
+    expect(await logged(web.log, 'failed to dial', String(denied.fields['reason']))).toMatchObject({ fields: { denied: true } });
   });
 
   it('allows the next stream after it was deleted', async () => {

@@ -74,9 +74,10 @@ export function relayUpstream(socket: Socket, upstream: DialTarget | undefined, 
     if (end.isClosed) return;
     options.onFailed?.();
     stats.failed();
+    const denied = refusal.code === REFUSAL.denied;
     // A denial is not counted as a failed connect, because the instance was reached.
-    if (refusal.code !== REFUSAL.denied) counted.failed();
-    logger.error('failed to dial', { upstream: destination, error: refusal.reason });
+    if (!denied) counted.failed();
+    logger.error('failed to dial', { upstream: destination, error: refusal.reason, ...(denied && { denied }) });
     end.fail(refusal);
   };
   if (upstream === undefined) return onFailed(unavailable(transport.refusal() ?? 'the instances are not known yet'));
