@@ -31,3 +31,31 @@ describe('validate', () => {
     expect([absent.exitCode, absent.stderr]).toEqual([0, expect.stringContaining('/nowhere/ca.pem: no such file or directory')]);
   });
 });
+
+describe('validate -production', () => {
+  const file = join(folder, 'client.hcl');
+  writeFileSync(
+    file,
+    'data_dir = "/nowhere" bind_addr = "127.0.0.1" retry_join = ["127.0.0.1"] acl { enabled = true default_policy = "deny" }',
+  );
+
+  it('names each broken rule with its remedy, also with -quiet', async () => {
+    const { exitCode, stdout } = await run(['validate', '-production', '-quiet', file]);
+    expect([exitCode, stdout]).toEqual([
+      2,
+      expect.stringMatching(/^gossip-key: .*\n +Remedy: .*keygen.*\nrpc-outgoing: .*\n +Remedy: .*\n$/),
+    ]);
+  });
+
+  it('passes when the broken rules are skipped', async () => {
+    const outcome = await run(['validate', '-production', '-skip=gossip-key', '-skip=rpc-outgoing', file]);
+    expect(outcome).toMatchObject({ exitCode: 0, stdout: 'Configuration is valid for production!\n', stderr: '' });
+  });
+
+  it.each([
+    [['-production', '-skip=gosip-key'], 'Unknown rule: gosip-key. The rules are dev-mode, acl,'],
+    [['-skip=acl'], '-skip requires -production'],
+  ])('refuses %j', async (flags, message) => {
+    expect(await run(['validate', ...flags, file])).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
+  });
+});
