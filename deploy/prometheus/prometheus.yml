@@ -2,6 +2,8 @@
 # With ACLs, add `authorization: { credentials_file: FILE }` to the first two jobs and to consul_sd_configs. ../README.md lists the rules.
 global:
   scrape_interval: 15s
+  # The alerts link to their remedies below the address at which your Git host shows this repository.
+  # external_labels: { lictor_source: "https://git.example.com/lictor/blob/main/" }
 rule_files: [alerts.yml]
 scrape_configs:
   # Every agent is a target. State gauges are the same on all servers, but each has its own Raft and event-loop metrics.

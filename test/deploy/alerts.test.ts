@@ -60,9 +60,7 @@ const CASES: Readonly<Record<string, readonly [firing: Input, quiet: Input]>> = 
 
 /** Lets Prometheus evaluate the shipped rules, and checks that exactly these alerts fire in the tenth minute. */
 function expectFiring(input: Input, alerts: readonly string[]): void {
-  const folder = mkdtempSync(join(tmpdir(), 'lictor-alerts-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const test = {
+  expectPassing({
     interval: '1m',
     input_series: Object.entries(input).map(([series, values]) => ({ series, values })),
     promql_expr_test: [
@@ -72,7 +70,13 @@ function expectFiring(input: Input, alerts: readonly string[]): void {
         exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
       },
     ],
-  };
+  });
+}
+
+/** Runs one test in promtool's format against the shipped rules. */
+function expectPassing(test: object): void {
+  const folder = mkdtempSync(join(tmpdir(), 'lictor-alerts-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'test.yml');
   writeFileSync(file, stringify({ rule_files: [RULES], tests: [test] }));
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
@@ -105,6 +109,16 @@ describe.skipIf(missingPrograms('promtool').length > 0)('the alerts of deploy/pr
 
   it('LictorNoLeader fires when all servers are down', () => {
     expectFiring({ consul_server_isLeader: '1x7 stale' }, ['LictorNoLeader']);
+  });
+
+  it.each(['', 'https://git.example.com/lictor/'])('link to their remedies below the base "%s"', (base) => {
+    const annotations = { summary: '0 servers lead, and not one: writes fail', runbook_url: `${base}docs/disaster-recovery.md#no-leader` };
+    const alert = { exp_labels: { severity: 'critical' }, exp_annotations: annotations };
+    expectPassing({
+      interval: '1m',
+      external_labels: base === '' ? {} : { lictor_source: base },
+      alert_rule_test: [{ alertname: 'LictorNoLeader', eval_time: '2m', exp_alerts: [alert] }],
+    });
   });
 
   it('are quiet for a live cluster, and fire at the first call that finds its server gone', async () => {

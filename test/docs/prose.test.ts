@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { ROOT } from '../support/process.ts';
 
 const pages = globSync('{*.md,{docs,packages,deploy,docker}/**/*.md}', { cwd: ROOT, exclude: ['**/node_modules/**'] });
@@ -17,6 +18,10 @@ function anchorOf(heading: string): string {
     .replaceAll(' ', '-');
 }
 
+function anchorsOf(page: string): string[] {
+  return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
+}
+
 describe('a page', () => {
   it('names the subject of its sentences', () => {
     expect(pages.length).toBeGreaterThan(30);
@@ -28,11 +33,23 @@ describe('a page', () => {
       [...textOf(page).matchAll(/\]\((?!https?:)([^)#]*)#([^)]+)\)/g)]
         .filter(([, file = '', anchor = '']) => {
           const target = file === '' ? page : join(dirname(page), file);
-          return ![...textOf(target).matchAll(/^#+ (.+)$/gm)].some(([, heading = '']) => anchorOf(heading) === anchor);
+          return !anchorsOf(target).includes(anchor);
         })
         .map(([link]) => `${page}: ${link}`),
     );
     expect(missing).toEqual([]);
+  });
+});
+
+describe('the alert', () => {
+  const { groups } = parse(textOf('deploy/prometheus/alerts.yml')) as {
+    groups: { rules: { alert: string; annotations: { runbook_url?: string } }[] }[];
+  };
+
+  it.each(groups.flatMap(({ rules }) => rules))('$alert links to a heading of the manual', ({ annotations }) => {
+    const link = /^\{\{ \$externalLabels\.lictor_source \}\}(.+)#(.+)$/.exec(annotations.runbook_url ?? '');
+    const [, page = '', anchor] = link ?? expect.unreachable('the runbook_url is missing, or has another base');
+    expect(anchorsOf(page)).toContain(anchor);
   });
 });
 
