@@ -21,6 +21,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { chunksAsScripts, SCOPE } from './lib/chunks-as-scripts.mjs';
+import { librariesOfAddon, packagesOf, packagesOfSite, writeComponents } from './lib/components.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const PACKAGES = join(ROOT, 'packages');
@@ -29,6 +30,8 @@ const SITE = join(PACKAGES, 'ui', 'dist', 'site');
 /** Has the fingerprint of the files from which the bundle was made. */
 const STAMP = join(ROOT, 'node_modules', '.lictor-bundled');
 const RAFT_MANIFEST = join(PACKAGES, 'raft', 'package.json');
+const CLASSIC_LEVEL = packageFolder('classic-level', packageFolder('level', RAFT_MANIFEST));
+const RE2 = requireFrom('mesh').resolve('re2js');
 const CLI = join(PACKAGES, 'cli', 'src');
 
 /** The files that Node itself loads, for the process and for a worker thread. CommonJS starts sooner, but has no top-level `await`. */
@@ -79,7 +82,7 @@ mkdirSync(staging, { recursive: true });
 copyWebUi();
 copyNativeAddons();
 // RE2 is loaded by `require` when it is first needed, so it lies beside the bundle as a file of its own.
-cpSync(requireFrom('mesh').resolve('re2js'), join(staging, 're2js.cjs'));
+cpSync(RE2, join(staging, 're2js.cjs'));
 const output = (
   await Promise.all([
     ...Object.entries(ENTRIES).map(buildEntry),
@@ -87,6 +90,8 @@ const output = (
     ...Object.keys(LAZY_PACKAGES).map(buildPackage),
   ])
 ).flat();
+const chunks = output.filter(({ type }) => type === 'chunk');
+writeComponents(staging, bundledComponents());
 
 // By renaming, so that a command started meanwhile finds the old bundle or the new one.
 const old = `${OUTPUT}.old`;
@@ -96,7 +101,6 @@ renameSync(staging, OUTPUT);
 rmSync(old, { recursive: true, force: true });
 writeFileSync(STAMP, fingerprint);
 
-const chunks = output.filter(({ type }) => type === 'chunk');
 const sizeKb = Math.round(chunks.reduce((sum, { code }) => sum + code.length, 0) / 1024);
 process.stdout.write(
   `bundled ${chunks.length} chunks, ${sizeKb} KiB, into ${relative(ROOT, OUTPUT)} in ${Math.round(performance.now() - startedMs)} ms\n`,
@@ -172,10 +176,20 @@ function copyWebUi() {
 
 /** LevelDB picks among the platforms by itself, given another folder. */
 function copyNativeAddons() {
-  const prebuilds = join(packageFolder('classic-level', packageFolder('level', RAFT_MANIFEST)), 'prebuilds');
+  const prebuilds = join(CLASSIC_LEVEL, 'prebuilds');
   for (const platform of readdirSync(prebuilds).filter((name) => /^(linux-(x64|arm64)|darwin|win32-x64)/.test(name))) {
     cpSync(join(prebuilds, platform), join(staging, 'native', 'classic-level', 'prebuilds', platform), { recursive: true });
   }
+}
+
+/** The bundlers know the modules. What is copied, or compiled into the addon, is named here. */
+function bundledComponents() {
+  const others = [RE2, packageFolder('@fontsource-variable/inter', join(PACKAGES, 'ui')), packageFolder('napi-macros', CLASSIC_LEVEL)];
+  return [
+    ...packagesOfSite(join(SITE, 'licenses.md')),
+    ...packagesOf([...chunks.flatMap(({ moduleIds }) => moduleIds).filter((id) => !isOurs(id)), ...others]),
+    ...librariesOfAddon(CLASSIC_LEVEL),
+  ];
 }
 
 /** Makes the modules that load LevelDB's addon, RE2 and the web UI look beside the bundle instead of in a package. */

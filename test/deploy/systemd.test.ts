@@ -24,6 +24,10 @@ describe('deploy/systemd', () => {
     expect(valueOf('lictor.service', 'NotifyAccess')).toBe('all');
   });
 
+  it("lets the agent read the machine's addresses", () => {
+    expect(valueOf('lictor.service', 'RestrictAddressFamilies').split(' ')).toContain('AF_NETLINK');
+  });
+
   it.each(['lictor-node-proxy.service', 'lictor-sidecar@.service'])(
     'reloads %s by a handover, and accepts the new main process',
     (unit) => {
