@@ -28,9 +28,20 @@ const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
 const WILDCARD = '…';
 const BLOCK = /^```sh\n(.*?)^```$(?:\n\n```text\n(.*?)^```$)?/gms;
 
-/** Returns the blocks of a page, whose path is relative to the repository. */
-export function blocksOf(page: string): Block[] {
-  return [...readFileSync(join(ROOT, page), 'utf8').matchAll(BLOCK)].map(([, commands = '', output]) => ({ commands, output }));
+/** Returns the blocks of a page, whose path is relative to the repository, or only those of the section with this heading. */
+export function blocksOf(page: string, heading?: string): Block[] {
+  const text = readFileSync(join(ROOT, page), 'utf8');
+  return [...(heading === undefined ? text : sectionOf(text, heading)).matchAll(BLOCK)].map(([, commands = '', output]) => ({
+    commands,
+    output,
+  }));
+}
+
+/** A section includes its subsections. A single `#` does not end it, because that also begins a comment in a block. */
+function sectionOf(text: string, heading: string): string {
+  const start = [...text.matchAll(/^(##+) (.+)$/gm)].find(([, , title]) => title === heading);
+  if (start === undefined) throw new Error(`the page has no heading "${heading}"`);
+  return text.slice(start.index).split(new RegExp(`\\n#{2,${start[1]?.length}} `))[0] ?? '';
 }
 
 /** Returns the lines that have text, without colors and with single spaces, since the width of a column depends on its values and on the system's tools. */
