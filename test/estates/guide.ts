@@ -19,6 +19,15 @@ export HOME=$PWD TMPDIR=$PWD CHECKPOINT_DISABLE=1 TF_CLI_ARGS_init='-plugin-dir=
 export PATH='${[join(PROGRAMS, 'bin'), dirname(process.execPath), ...(ENVOY === undefined ? [] : [dirname(ENVOY)])].join(':')}':$PATH
 `;
 
+/** These commands only confirm a step, which the pages do not show. Their errors still fail the block. */
+const CONFIRMS = /\b(?:lictor acl policy create|nomad job (?:run|stop)|vault operator unseal) /g;
+/** A reader pastes the next block when a server has started. The test waits for that after the line that starts it. */
+const READINESS: readonly (readonly [start: RegExp, probe: string])[] = [
+  [/lictor agent .*&$/m, 'lictor acl token read -self >/dev/null 2>&1'],
+  [/nomad agent .*&$/m, 'nomad node status 2>/dev/null | grep -q ready'],
+  [/vault server .*&$/m, 'curl -so /dev/null 127.0.0.1:$port/v1/sys/health'],
+];
+
 type Program = 'nomad' | 'terraform' | 'traefik' | 'vault';
 
 /** Whether this machine can follow the program's guide. In CI a missing requirement is an error. */
@@ -40,7 +49,7 @@ export class Guide {
   /** Opens the guide, and checks that it names the version of the program that is here. */
   static async open(program: Program, { folder, enter }: Sandbox): Promise<Guide> {
     const page = `docs/guides/${program}.md`;
-    const guide = new Guide(new Shell(folder, enter), blocksOf(page));
+    const guide = new Guide(new Shell(folder, enter), blocksOf(page).map(unattended));
     // A new terminal still echoes what is typed, so the output of this first block is not compared.
     await guide.#paste(ENVIRONMENT);
     const version = /\d+\.\d+\.\d+/.exec((await guide.#paste(`${program} version\n`)).join('\n'))?.[0];
@@ -72,4 +81,11 @@ export class Guide {
     const shown = await this.#shell.paste(commands, () => true, true);
     return linesOf(shown).filter((line) => !SHELL_LINE.test(line));
   }
+}
+
+/** Adds to a block what its reader does without a command: waiting for servers, and passing over confirmations. */
+function unattended(block: Block): Block {
+  let commands = block.commands.replaceAll(CONFIRMS, '$&>/dev/null ');
+  for (const [start, probe] of READINESS) commands = commands.replace(start, (line) => `${line}\nuntil ${probe}; do sleep 0.5; done`);
+  return { ...block, commands };
 }

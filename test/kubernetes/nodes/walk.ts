@@ -6,6 +6,13 @@ import type { KubernetesCluster } from '../support/cluster.ts';
 const BLOCK_TIMEOUT_MS = 400_000;
 /** A block that only calls an application or reads the API is repeated until the mesh has caught up, as its reader would repeat it. */
 const ONLY_LOOKS = /^(?:kubectl -n shop exec|curl) [^\n]*\n$/;
+/** These commands only confirm a step, which the page does not show. Their errors still fail the block. */
+const CONFIRMS = /\b(?:helm|kubectl(?: -n \w+)? (?:apply|create|delete|port-forward|rollout|run|wait)) /g;
+
+/** Discards the output that the page leaves out: confirmations, and the error of the call that must be refused. */
+function quieten(commands: string): string {
+  return commands.replaceAll(CONFIRMS, '$&>/dev/null ').replace('|| echo refused', '>/dev/null 2>&1 $&');
+}
 
 /** Follows docs/guides/kubernetes.md in one shell, which stays open from one test to the next. */
 export class Walk {
@@ -53,7 +60,7 @@ export class Walk {
     const from = this.#shell.output.length;
     const end = `end-of-block-${++this.#count}`;
     const shown = (): string => this.#shell.output.slice(from);
-    this.#shell.write(`${commands}\0echo ${end}\0`);
+    this.#shell.write(`${quieten(commands)}\0echo ${end}\0`);
     await until(
       () => shown().includes(end),
       () => `the block is done:\n${commands}\nit shows:\n${shown()}`,
