@@ -39,7 +39,7 @@ describe('deploy/systemd', () => {
     expect(units).toEqual(['lictor-node-proxy.service', 'lictor-sidecar@.service', 'lictor.service']);
     expect(Number(valueOf('lictor.service', 'TimeoutStopSec'))).toBeGreaterThan(15);
     const page = readFileSync(join(ROOT, 'docs/reference/proxy.md'), 'utf8');
-    const [, drainS = ''] = /^\| `-drain-timeout` \| `(\d+)s` \|/m.exec(page) ?? [];
+    const [, drainS = ''] = /`-drain-timeout`\s\((\d+) s\)/.exec(page) ?? [];
     expect(Number(valueOf('lictor-sidecar@.service', 'TimeoutStopSec'))).toBeGreaterThan(Number.parseInt(drainS, 10));
   });
 });

@@ -28,6 +28,10 @@ describe('a page', () => {
     expect(pages.filter((page) => SUBJECTLESS.test(textOf(page)))).toEqual([]);
   });
 
+  it('has an empty line before each table, which is otherwise rendered as text after a list', () => {
+    expect(pages.filter((page) => /^[^#\n].*\n *\|.*\n *\|[-:| ]+\|$/m.test(textOf(page)))).toEqual([]);
+  });
+
   it('refers only to headings that exist', () => {
     const missing = pages.flatMap((page) =>
       [...textOf(page).matchAll(/\]\((?!https?:)([^)#]*)#([^)]+)\)/g)]

@@ -41,15 +41,19 @@ describe('docs/reference/metrics.md, of Raft', () => {
   });
 });
 
-describe('docs/reference/proxy.md', () => {
+describe('docs/reference/cli.md', () => {
   it('lists every flag of connect proxy, and no other', async () => {
     const { stdout } = await run('connect proxy -help');
     const own = stdout.split('\nCommand Options\n')[1] ?? '';
     const flags = [...own.matchAll(/^ {2}(-[a-z-]+)/gm)].map(([, flag = '']) => flag);
     expect(flags.length).toBeGreaterThan(10);
-    expect(rowsOf(section(page('proxy'), 'Flags')).toSorted()).toEqual([...new Set(flags)].toSorted());
+    const text = page('cli').split('\n### `lictor connect proxy`\n')[1]?.split('\n### ')[0] ?? '';
+    const listed = rowsOf(text).map((flag) => flag.replace(/=.*/, ''));
+    expect(listed.toSorted()).toEqual([...new Set(flags)].toSorted());
   });
+});
 
+describe('docs/reference/proxy.md', () => {
   it('lists every setting of proxy.config and of an upstream with its default', () => {
     const settings = section(page('proxy'), 'Settings in `proxy.config`');
     const [source = ''] = sources('packages/proxy/src/config').filter((text) => text.includes('configFromRegistration'));
@@ -61,9 +65,11 @@ describe('docs/reference/proxy.md', () => {
     for (const value of [DEFAULTS.localConnectTimeoutMs, DEFAULTS.handshakeTimeoutMs, DEFAULTS.connectTimeoutMs, DEFAULTS.maxConnections])
       expect(settings).toContain(String(value));
   });
+});
 
+describe('packages/proxy/PROTOCOL.md', () => {
   it("lists the tunnel's frames with their codes", () => {
-    const text = section(page('proxy'), 'Tunnels');
+    const text = section(readFileSync(join(ROOT, 'packages/proxy/PROTOCOL.md'), 'utf8'), 'Tunnels');
     expect(text).toContain(`\`${TUNNEL_PROTOCOL}\``);
     for (const [name, type] of Object.entries(FRAME)) expect(text).toMatch(new RegExp(`\`${name}\` ${type}\\b`));
     expect(text).toContain(`up to ${MAX_DATA_BYTES / 1024} KiB, others ${MAX_CONTROL_BYTES / 1024} KiB`);

@@ -45,7 +45,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
 
 /** The rows of the table in the docs, which is the only list of exceptions. */
 function readExceptions() {
-  const section = readFileSync(join(ROOT, 'docs/reference/routing.md'), 'utf8').split('## Differences from Envoy')[1] ?? '';
+  const section = readFileSync(join(ROOT, 'packages/proxy/PROTOCOL.md'), 'utf8').split('## Differences from Envoy')[1] ?? '';
   return [...section.matchAll(/^\| (`.*?`) \| (.*?) \|/gm)].map(([row, parts = '', when = '']) => {
     const applies = SITUATIONS[when];
     if (applies === undefined) throw new Error(`the test does not know the situation of ${row}`);

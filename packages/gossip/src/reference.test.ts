@@ -4,12 +4,12 @@ import { LAN_PROFILE, LOCAL_PROFILE, type PoolProfile, WAN_PROFILE } from './dri
 import * as limits from './wire/limits.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-const PAGE = read('../../../docs/reference/gossip.md');
+const PAGE = read('../PROTOCOL.md');
 const section = (text: string, title: string): string => (text.split(`\n## ${title}\n`)[1] ?? '').split('\n## ')[0] ?? '';
 const names = (text: string): string[] =>
   [...text.matchAll(/^\| (`[^|]*`) \|/gm)].flatMap(([, cell = '']) => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name));
 
-describe('docs/reference/gossip.md', () => {
+describe('PROTOCOL.md', () => {
   it('lists every limit of the wire format with its value, and no other', () => {
     const listed = [...section(PAGE, 'Limits').matchAll(/^\| `(\w+)` \| (\d+) \|$/gm)].map(([, name, value]) => [name, Number(value)]);
     expect(Object.fromEntries(listed)).toEqual({ ...limits });

@@ -7,7 +7,7 @@ import { freePorts, until } from '../../../support/process.ts';
 import { type ProxyKind, SUBSETS, TestMesh } from '../../../traffic/support/mesh.ts';
 import type { MeshPlan, Trial } from './random.ts';
 
-/** What the application and the caller have got, by the names that the table in docs/reference/routing.md uses. */
+/** What the application and the caller have got, by the names that the table in packages/proxy/PROTOCOL.md uses. */
 export type Outcome = Record<string, string>;
 
 const PROBE: Trial = {
