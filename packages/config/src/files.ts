@@ -20,12 +20,13 @@ export class ConfigFileError extends Error {
 
 export interface FoundFiles {
   readonly texts: readonly ConfigText[];
-  readonly warnings: readonly string[];
+  /** The files of folders that are no configuration by their extension. */
+  readonly skipped: readonly string[];
 }
 
 /** Reads files, and the files of folders in lexical order without their subfolders. @throws InputError */
 export function readConfigFiles(files: ConfigFiles, paths: readonly string[], format: ConfigFormat | undefined): FoundFiles {
-  const warnings: string[] = [];
+  const skipped: string[] = [];
   const texts = paths.flatMap((path): ConfigText[] => {
     if (!attempt(path, 'opened', () => files.isDirectory(path))) {
       if (format === undefined && formatOf(path) === undefined) {
@@ -33,18 +34,18 @@ export function readConfigFiles(files: ConfigFiles, paths: readonly string[], fo
       }
       return [readText(files, path, format)];
     }
-    return readFolder(files, path, format, warnings);
+    return readFolder(files, path, format, skipped);
   });
-  return { texts, warnings };
+  return { texts, skipped };
 }
 
-function readFolder(files: ConfigFiles, folder: string, format: ConfigFormat | undefined, warnings: string[]): ConfigText[] {
+function readFolder(files: ConfigFiles, folder: string, format: ConfigFormat | undefined, skipped: string[]): ConfigText[] {
   const names = [...attempt(folder, 'opened', () => files.list(folder))].sort();
   return names.flatMap((name): ConfigText[] => {
     const path = `${folder.replace(/\/+$/, '')}/${name}`;
     if (attempt(path, 'opened', () => files.isDirectory(path))) return [];
     if (format === undefined && formatOf(path) === undefined) {
-      warnings.push(`skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
+      skipped.push(path);
       return [];
     }
     return [readText(files, path, format)];

@@ -14,6 +14,6 @@ export type { RuntimeConfig } from './runtime-config.ts';
 export { expandTemplate } from './sockaddr/functions.ts';
 export { FETCHABLE_KEYS, type FetchedLayer } from './source/fetched.ts';
 export { listSystemInterfaces } from './system-interfaces.ts';
-export { systemLoadEnvironment } from './system.ts';
+export { systemLoadEnvironment, systemSecretSources } from './system.ts';
 export { type AgentTls, loadAgentTls, type TlsConfig } from './tls/load.ts';
 export { AgentTlsStore } from './tls/store.ts';

@@ -4,6 +4,8 @@ import { type BuildEnvironment, buildRuntime } from './build/runtime.ts';
 import { validateRuntime } from './build/validate.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
+import { resolveCaConfig } from './secrets/ca-config.ts';
+import { SecretReader, type SecretSources } from './secrets/reader.ts';
 import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
 import {
   type ConfigText,
@@ -43,6 +45,8 @@ export const NOTHING_REQUESTED: LoadRequest = { isDevMode: false, configPaths: [
 export interface LoadEnvironment<Config = RuntimeConfig> extends Omit<BuildEnvironment, 'isDevMode'> {
   /** Reads the configuration files. */
   readonly files: ConfigFiles;
+  /** Reads the secrets that the files and `-hcl` refer to. Default: such references are errors. */
+  readonly secrets?: SecretSources;
   /** The names of the CA providers that the program passes to its agent, which `connect.ca_provider` may then select. Default: none. */
   readonly caProviderNames?: readonly string[];
   /** Checks the configured TLS files; absent when they should not be read. @returns the warnings @throws InputError */
@@ -60,7 +64,8 @@ export interface LoadEnvironment<Config = RuntimeConfig> extends Omit<BuildEnvir
  */
 export function loadConfig(request: LoadRequest, environment: LoadEnvironment): RuntimeConfig {
   const origins = new Origins();
-  const { values, written, warnings } = readSources(request, environment, origins);
+  const secrets = new SecretReader(environment.secrets, environment.onMachineProblem);
+  const { values, written, warnings } = readSources(request, environment, origins, secrets);
   const raw = new RawReader(values);
   try {
     const built = buildRuntime(raw, origins, { ...environment, isDevMode: request.isDevMode });
@@ -69,7 +74,8 @@ export function loadConfig(request: LoadRequest, environment: LoadEnvironment): 
     warnings.push(...(environment.checkTls?.(config, { ...environment, describeOption: (key) => describeTlsOption(key, origins) }) ?? []));
     warnings.push(...(environment.inspect?.(config, (block) => origins.ofBlock(block)?.placeOf([])) ?? []));
     environment.checkStart?.(config);
-    return deepFreeze({ ...config, warnings: [...new Set(warnings)], optionSources: new MergedSources(values, written) });
+    const shown = [...new Set(warnings)].map((warning) => secrets.hideIn(warning));
+    return deepFreeze({ ...config, warnings: shown, optionSources: new MergedSources(values, written) });
   } catch (error) {
     const place = error instanceof InputError && error.file === '' ? origins.placeOf(error.key) : undefined;
     throw error instanceof InputError && place !== undefined ? error.at(place) : error;
@@ -88,17 +94,18 @@ function readSources(
   request: LoadRequest,
   environment: LoadEnvironment,
   origins: Origins,
+  secrets: SecretReader,
 ): { readonly values: RawConfig; readonly written: RawConfig; readonly warnings: string[] } {
   const format = readFormat(request.configFormat);
   const fetched: RawConfig = request.fetched === undefined ? new Map() : readFetchedLayer(request.fetched, origins);
   const flags = readFlags(request.flags);
   const found = readConfigFiles(environment.files, request.configPaths, format);
-  const warnings = [...flags.warnings, ...found.warnings];
+  const warnings: string[] = [];
   const problems: InputError[] = [];
   const written: RawConfig[] = [];
   const parse = (text: ConfigText): RawConfig => {
     try {
-      const parsed = parseConfigText(text, origins);
+      const parsed = parseConfigText(text, origins, secrets);
       written.push(parsed.values);
       const current = translateOldNames(parsed.values);
       warnings.push(...parsed.warnings, ...current.warnings);
@@ -112,13 +119,16 @@ function readSources(
   const files = found.texts.map(parse);
   for (const [key, flag] of flags.origins) origins.noteOption(key, Origin.ofFlag(flag));
   const fragments = request.hclFragments.map((text, position) => parse({ name: `flags-${position}.hcl`, format: 'hcl', text }));
+  const own = resolveCaConfig(mergeRaw([flags.lists, ...files, flags.values, ...fragments]), origins, { reader: secrets, problems });
   const [first, ...others] = problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
-  const own = mergeRaw([flags.lists, ...files, flags.values, ...fragments]);
+  const skipped = found.skipped
+    .filter((path) => !secrets.isSecretFile(path))
+    .map((path) => `skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
   return {
     values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), own]),
     written: mergeRaw(written),
-    warnings,
+    warnings: [...flags.warnings, ...skipped, ...warnings],
   };
 }
 

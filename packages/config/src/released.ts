@@ -67,7 +67,7 @@ export function overlay<Given extends object, Members extends object>(
 }
 
 export interface ReleasedOption<K extends string = string, T extends OptionType = OptionType>
-  extends Omit<Option<K, T>, 'field' | 'reloads'> {
+  extends Omit<Option<K, T>, 'field' | 'reloads' | 'secretFields'> {
   readonly reloads?: readonly FieldPath<RuntimeConfig>[];
 }
 

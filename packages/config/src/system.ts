@@ -2,9 +2,10 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { errorCodeOf } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
-import { decodeInputText } from '@lictor/protocol/internal';
+import { decodeInputText, InputError } from '@lictor/protocol/internal';
 import { ConfigFileError } from './files.ts';
 import type { LoadEnvironment } from './load.ts';
+import { MAX_SECRET_BYTES, type SecretSources } from './secrets/reader.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
 import { checkAgentTls, type TlsConfig } from './tls/load.ts';
 
@@ -13,6 +14,11 @@ const GO_TEXT: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   ENOTDIR: 'not a directory',
   ELOOP: 'too many levels of symbolic links',
+};
+
+export const systemSecretSources: SecretSources = {
+  readFile: readSecretFile,
+  readVariable: (name) => (Object.hasOwn(process.env, name) ? process.env[name] : undefined),
 };
 
 /** Loads from this machine's files and network interfaces. */
@@ -32,8 +38,23 @@ export const systemLoadEnvironment: LoadEnvironment<TlsConfig> = {
       return decodeInputText(bytes, path);
     },
   },
+  secrets: systemSecretSources,
   checkTls: (config, context) => checkAgentTls(config, systemClock.now(), context),
 };
+
+function readSecretFile(path: string): string {
+  const stats = attempt(() => statSync(path));
+  // Reading a pipe or a device could block the agent for ever.
+  if (!stats.isFile()) throw new InputError('is not a regular file');
+  if (stats.size > MAX_SECRET_BYTES) throw new InputError(`is larger than ${MAX_SECRET_BYTES / 1024} KiB`);
+  const bytes = attempt(() => readFileSync(path));
+  try {
+    return decodeInputText(bytes, path);
+  } catch {
+    // The decoder's error is dropped, because it describes the content.
+    throw new InputError('is not text: save it as UTF-8');
+  }
+}
 
 function attempt<T>(action: () => T): T {
   try {

@@ -3,6 +3,7 @@ import { BUILTIN_PROVIDER, type CaPlugin, parseBuiltinCaConfig, parseVaultCaConf
 import { caConfigurationRequest, caLifetimes, decode, DecodeError, InputError, type InputPlace, schema } from '@lictor/protocol/internal';
 import type { BuiltConfig, ServerSettings } from '../built-config.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
+import { hasPlaceholder } from '../secrets/references.ts';
 import type { Origins } from '../source/origins.ts';
 import type { RawReader } from '../source/raw.ts';
 
@@ -14,6 +15,7 @@ const pluginFields = schema.object({
   args: schema.list(schema.string()),
   timeout: schema.optional(schema.duration()),
   secret_keys: schema.optional(schema.list(schema.string())),
+  resolve_secrets: schema.boolean(),
 });
 
 type PlaceOf = (steps: readonly string[]) => InputPlace;
@@ -33,7 +35,7 @@ export function validateConnectCa({ connect, server }: RuntimeConfig, passedProv
   if (!server) return [];
   try {
     decode(caLifetimes, caConfig, { source: { literalOf: () => undefined } });
-    parseBuiltinCaConfig(caConfig);
+    if (!hasPlaceholder(caConfig)) parseBuiltinCaConfig(caConfig);
     return [];
   } catch (error) {
     if (error instanceof DecodeError) throw new InputError(error.message, { key: [KEY, ...error.steps].join('.') }, { cause: error });
@@ -75,7 +77,7 @@ function toApiKey(key: string): string {
 export function buildCaPlugins(raw: RawReader, origins: Origins): Pick<RuntimeConfig['connect'], 'caPlugins'> {
   const caPlugins: CaPlugin[] = [];
   for (const block of raw.maps(PLUGINS_KEY)) {
-    const placeOf: PlaceOf = (steps) => origins.ofBlock(block)?.placeOf(steps) ?? { key: [PLUGINS_KEY, ...steps].join('.') };
+    const placeOf = placesOf(block, origins);
     const plugin = readPlugin(block, placeOf);
     if (PROVIDERS.includes(plugin.name) || caPlugins.some(({ name }) => name === plugin.name)) {
       throw new InputError(`there is already a CA provider named ${JSON.stringify(plugin.name)}`, placeOf(['name']));
@@ -85,12 +87,27 @@ export function buildCaPlugins(raw: RawReader, origins: Origins): Pick<RuntimeCo
   return caPlugins.length === 0 ? {} : { caPlugins };
 }
 
+/**
+ * The keys of a plug-in's configuration at which references are resolved. It has to ask for this, because a plug-in may have its own meaning
+ * for an object with the key `file`.
+ * @throws InputError
+ */
+export function findPluginSecretKeys(provider: string, raw: RawReader, origins: Origins): readonly string[] {
+  const plugins = raw.maps(PLUGINS_KEY).map((block) => decodePlugin(block, placesOf(block, origins)));
+  return plugins.find(({ name, resolve_secrets }) => name === provider && resolve_secrets)?.secret_keys ?? [];
+}
+
+function placesOf(block: object, origins: Origins): PlaceOf {
+  return (steps) => origins.ofBlock(block)?.placeOf(steps) ?? { key: [PLUGINS_KEY, ...steps].join('.') };
+}
+
 function readPlugin(block: object, placeOf: PlaceOf): CaPlugin {
-  const { name, module, args, timeout, secret_keys } = decodePlugin(block, placeOf);
+  const { name, module, args, timeout, secret_keys, resolve_secrets } = decodePlugin(block, placeOf);
   if (name === '') throw new InputError('a plug-in needs a name', placeOf([]));
   if ((module === '') === (args.length === 0)) throw new InputError('a plug-in needs either module or args', placeOf([]));
   if (module !== '' && !isAbsolute(module)) throw new InputError('must be an absolute path', placeOf(['module']));
   if (timeout !== undefined && timeout <= 0) throw new InputError('must be longer than 0s', placeOf(['timeout']));
+  if (resolve_secrets && secret_keys === undefined) throw new InputError('needs secret_keys', placeOf(['resolve_secrets']));
   return {
     name,
     code: module === '' ? { args } : { module },

@@ -10,6 +10,7 @@ import {
   type RequestLimits,
 } from '@lictor/protocol/internal';
 import type { BuiltConfig, FirstReleaseSettings, ServerSettings } from '../built-config.ts';
+import { hasPlaceholder } from '../secrets/references.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { enforcedDefaultPolicy } from './acl.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';
@@ -83,7 +84,8 @@ const BOOTSTRAP = 'config_entries.bootstrap';
 
 /** Reads `config_entries.bootstrap`, the entries that the leader writes when they are missing. @throws InputError */
 function readBootstrapEntries(raw: RawReader, origins: Origins): readonly ConfigEntry[] {
-  return raw.maps(BOOTSTRAP).map((entry) => {
+  return raw.maps(BOOTSTRAP).flatMap((entry) => {
+    if (hasPlaceholder(entry)) return [];
     const origin = origins.ofBlock(entry);
     return parseWrittenConfigEntry(entry, {
       placeOf: (steps): InputPlace => origin?.placeOf(steps) ?? { key: [BOOTSTRAP, ...steps].join('.') },

@@ -1,4 +1,4 @@
-import { ignoredBecause, option } from './types.ts';
+import { ignoredBecause, option, secretItems } from './types.ts';
 
 const STATIC = 'auto_config.authorization.static';
 
@@ -10,7 +10,7 @@ export const autoConfigOptions = [
     isSecret: true,
   }),
   option('auto_config.intro_token_file', 'string', 'Read the JWT from this file, again for each request.'),
-  option('auto_config.server_addresses', 'strings', 'Ask these servers: entries as in `retry_join`, but with the RPC port.'),
+  option('auto_config.server_addresses', 'strings', 'Ask these servers: entries as in `retry_join`, but with the RPC port.', secretItems),
   option('auto_config.dns_sans', 'strings', 'Add these DNS names to the certificate, besides localhost.'),
   option('auto_config.ip_sans', 'strings', 'Add these IP addresses to the certificate, besides the loopback addresses.'),
   option('auto_config.authorization.enabled', 'bool', 'Let this server configure clients that present a valid JWT.', { default: false }),

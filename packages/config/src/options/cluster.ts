@@ -1,4 +1,4 @@
-import { enterpriseOption, ignoredBecause, oldName, option } from './types.ts';
+import { enterpriseOption, ignoredBecause, oldName, option, secretItems } from './types.ts';
 
 const gossipTiming = [
   ['gossip_nodes', 'int', 'Send each gossip message to this many members at a time'],
@@ -13,10 +13,11 @@ const gossipTiming = [
 export const clusterOptions = [
   option('retry_join', 'strings', 'Join the cluster through these agents. The agent tries the addresses until one answers.', {
     flag: 'retry-join',
+    ...secretItems,
   }),
   option('retry_interval', 'duration', 'Wait this long between two attempts to join.', { flag: 'retry-interval', default: '30s' }),
   option('retry_max', 'int', 'Stop after this number of attempts to join; 0 means no limit.', { flag: 'retry-max', default: 0 }),
-  option('retry_join_wan', 'strings', 'Join servers in other datacenters at these addresses.', { flag: 'retry-join-wan' }),
+  option('retry_join_wan', 'strings', 'Join servers in other datacenters at these addresses.', { flag: 'retry-join-wan', ...secretItems }),
   option('retry_interval_wan', 'duration', 'Wait this long between two attempts to join other datacenters.', {
     flag: 'retry-interval-wan',
     default: '30s',
@@ -25,8 +26,8 @@ export const clusterOptions = [
     flag: 'retry-max-wan',
     default: 0,
   }),
-  oldName('start_join', 'strings', 'retry_join', { flag: 'join' }),
-  oldName('start_join_wan', 'strings', 'retry_join_wan', { flag: 'join-wan' }),
+  oldName('start_join', 'strings', 'retry_join', { flag: 'join', ...secretItems }),
+  oldName('start_join_wan', 'strings', 'retry_join_wan', { flag: 'join-wan', ...secretItems }),
   option('rejoin_after_leave', 'bool', 'Join the previously known members at the next start even after the agent has left.', {
     flag: 'rejoin',
     default: false,
@@ -61,7 +62,7 @@ export const clusterOptions = [
     flag: 'server-rejoin-age-max',
     default: '168h',
   }),
-  option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway' }),
+  option('primary_gateways', 'strings', 'Use these mesh gateways of the primary datacenter.', { flag: 'primary-gateway', ...secretItems }),
   option('primary_gateways_interval', 'duration', 'Wait this long between two attempts to reach a primary gateway.', { default: '30s' }),
   option('raft_protocol', 'int', 'Set the version of the Raft protocol. Only 3 is supported.', { flag: 'raft-protocol', default: 3 }),
   option('raft_snapshot_threshold', 'int', 'Take a snapshot after this number of log entries.', {

@@ -58,7 +58,10 @@ export const listenerOptions = [
   option('ui_config.metrics_provider', 'string', 'Set the provider of the metrics in the web UI.', hasOwnCharts),
   option('ui_config.metrics_provider_files', 'strings', 'Load these scripts for the metrics provider.', hasOwnCharts),
   option('ui_config.metrics_provider_options_json', 'string', 'Set the options of the metrics provider, as JSON.', hasOwnCharts),
-  option('ui_config.metrics_proxy', 'map', 'Configure the proxy for metrics queries of the web UI.', { reloads: ['ui.metricsProxy'] }),
+  option('ui_config.metrics_proxy', 'map', 'Configure the proxy for metrics queries of the web UI.', {
+    reloads: ['ui.metricsProxy'],
+    secretFields: ['base_url', 'add_headers.value'],
+  }),
   option('ui_config.dashboard_url_templates', 'stringMap', 'Link the web UI to these dashboards.', {
     reloads: ['ui.dashboardUrlTemplates'],
   }),
@@ -86,10 +89,16 @@ export const listenerOptions = [
   option('telemetry.statsite_address', 'string', 'Send metrics to statsite at this host:port.', { default: '' }),
   option('telemetry.dogstatsd_addr', 'string', 'Send metrics to DogStatsD at this host:port or `unix://PATH`.', { default: '' }),
   option('telemetry.dogstatsd_tags', 'strings', 'Add these tags to DogStatsD metrics.'),
-  option('telemetry.otlp_endpoint', 'string', 'Send metrics to the OpenTelemetry collector at this URL, by OTLP over HTTP.', {
-    default: '',
-  }),
-  option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.'),
+  option(
+    'telemetry.otlp_endpoint',
+    'string',
+    'Send metrics to the OpenTelemetry collector at this URL, by OTLP over HTTP. Turning this on or off needs a restart.',
+    {
+      isSecret: true,
+      default: '',
+    },
+  ),
+  option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.', { secretFields: ['*'] }),
   option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
   option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", {
     default: false,

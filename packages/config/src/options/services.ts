@@ -1,16 +1,32 @@
+import { SECRET_LOGIN_PARAMS } from '@lictor/pki/internal';
 import { ignoredBecause, option } from './types.ts';
+
+const within = (block: string, fields: readonly string[]): string[] => fields.map((field) => `${block}.${field}`);
+
+const CHECK_SECRETS = ['token', 'header.*.[]', 'http', 'body'];
+const SERVICE_SECRETS = ['token', ...within('check', CHECK_SECRETS), ...within('checks', CHECK_SECRETS)];
+const ofChecks = { reloads: ['checks'], secretFields: CHECK_SECRETS } as const;
+const ofServices = {
+  reloads: ['services'],
+  secretFields: [...SERVICE_SECRETS, ...within('connect.sidecar_service', SERVICE_SECRETS)],
+} as const;
+
+/** The secret fields are those of the built-in CA and of Vault. A plug-in declares its own. */
+export const CA_CONFIG = option('connect.ca_config', 'map', 'Configure the CA provider. This applies only while the cluster has no CA.', {
+  secretFields: ['private_key', 'token', 'address', ...within('auth_method.params', SECRET_LOGIN_PARAMS)],
+});
 
 /** Services, checks, watches, and the service mesh with its config entries, CA and node proxy. */
 export const serviceOptions = [
-  option('service', 'service', 'Register this service.', { reloads: ['services'] }),
-  option('services', 'services', 'Register these services.', { reloads: ['services'] }),
-  option('check', 'check', 'Register this check of the node.', { reloads: ['checks'] }),
-  option('checks', 'checks', 'Register these checks of the node, or of a service by `service_id`.', { reloads: ['checks'] }),
+  option('service', 'service', 'Register this service.', ofServices),
+  option('services', 'services', 'Register these services.', ofServices),
+  option('check', 'check', 'Register this check of the node.', ofChecks),
+  option('checks', 'checks', 'Register these checks of the node, or of a service by `service_id`.', ofChecks),
   option(
     'watches',
     'maps',
     'Run a handler when the result of a query changes. Each watch has a `type`, its arguments, and `args` or `handler_type = "http"`.',
-    { reloads: ['watches'] },
+    { reloads: ['watches'], secretFields: ['token', ...within('http_handler_config', ['path', 'header.*'])] },
   ),
   option('enable_script_checks', 'bool', 'Allow script checks from files and from the API.', {
     flag: 'enable-script-checks',
@@ -49,7 +65,9 @@ export const serviceOptions = [
     default: true,
     reloads: ['enableCentralServiceConfig'],
   }),
-  option('config_entries.bootstrap', 'maps', 'Let the leader write these config entries if they do not exist.'),
+  option('config_entries.bootstrap', 'maps', 'Let the leader write these config entries if they do not exist.', {
+    secretFields: ['private_key'],
+  }),
   option('connect.enabled', 'bool', 'Enable the service mesh.', { default: true }),
   option(
     'connect.ca_provider',
@@ -57,7 +75,7 @@ export const serviceOptions = [
     'Set the provider of the certificate authority: `consul`, `vault`, or the name of a plug-in. See [CA providers](ca-providers.md).',
     { default: '' },
   ),
-  option('connect.ca_config', 'map', 'Configure the CA provider. This applies only while the cluster has no CA.'),
+  CA_CONFIG,
   option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Connect datacenters through mesh gateways.', { default: false }),
   option(
     'connect.test_ca_leaf_root_change_spread',

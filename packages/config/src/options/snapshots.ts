@@ -12,7 +12,9 @@ export const snapshotOptions = [
   option('snapshots.aws_storage.s3_force_path_style', 'bool', 'Name the bucket in the path instead of the host.', { default: false }),
   option('snapshots.aws_storage.s3_server_side_encryption', 'bool', 'Let S3 encrypt snapshots with keys of its own.', { default: false }),
   option('snapshots.aws_storage.s3_kms_key', 'string', 'Let S3 encrypt snapshots with this key of KMS, such as `alias/aws/s3`.'),
-  option('snapshots.aws_storage.access_key_id', 'string', "A fixed access key, instead of the AWS SDK's search for credentials."),
+  option('snapshots.aws_storage.access_key_id', 'string', "A fixed access key, instead of the AWS SDK's search for credentials.", {
+    isSecret: true,
+  }),
   option('snapshots.aws_storage.secret_access_key', 'string', 'The secret of that key.', { isSecret: true }),
   option('snapshots.aws_storage.session_token', 'string', 'The session token of a temporary key.', { isSecret: true }),
   option('snapshots.aws_storage.role_arn', 'string', 'Assume this role.'),

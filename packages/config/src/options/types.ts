@@ -49,8 +49,10 @@ export interface Option<K extends string = string, T extends OptionType = Option
   readonly whyIgnored?: string;
   /** For an old name: the key that takes its value. */
   readonly replacedBy?: string;
-  /** True for values that are never printed. */
+  /** True for a text that is never printed. A reference to a file, a variable or a credential can stand for it. */
   readonly isSecret?: boolean;
+  /** The dotted paths of such texts within a list, map or block. `*` is any key, and `[]` at the end is each item of a list of texts. */
+  readonly secretFields?: readonly string[];
   /** The key whose value this option has when no source sets it. */
   readonly inherits?: string;
   /** The field of `RuntimeConfig` that gets the value unchanged: `name`, or `group.name`. Without it, the folder `build` reads the option. */
@@ -78,6 +80,9 @@ export function oldName<const K extends string, const T extends OptionType>(key:
 export function enterpriseOption<const K extends string, const T extends OptionType>(key: K, type: T, attributes?: Attributes) {
   return option(key, type, 'This option belongs to Consul Enterprise.', { ...attributes, status: 'enterprise' });
 }
+
+/** Marks a list of addresses, whose entries for cloud auto-join may contain credentials. */
+export const secretItems = { secretFields: ['[]'] } as const;
 
 /** Marks an option that Consul's files may contain, and that will never have an effect. */
 export function ignoredBecause(whyIgnored: string): Pick<Option, 'status' | 'whyIgnored'> {

@@ -36,7 +36,7 @@ export class Origins {
     this.#options.set(key, origin);
   }
 
-  /** Records the origin of a decoded service, check or other map in a list. */
+  /** Records the origin of a decoded service, check or other block in a list or map. */
   noteBlock(block: object, origin: Origin): void {
     this.#blocks.set(block, origin);
   }

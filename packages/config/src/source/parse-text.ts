@@ -9,6 +9,9 @@ import {
   parseInput,
 } from '@lictor/protocol/internal';
 import { ALL_OPTIONS, inertWarning, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
+import { CA_CONFIG } from '../options/services.ts';
+import { SecretReader } from '../secrets/reader.ts';
+import { resolveReferences } from '../secrets/references.ts';
 import { decodeOption } from './decode-option.ts';
 import { IMPLIED_OPTIONS } from './old-names.ts';
 import { explainForeignText, explainUnknownKey } from './explain-key.ts';
@@ -40,12 +43,16 @@ const AUTO_CONFIG = 'auto_config';
 /** `service` merges into `services`, `check` into `checks`. */
 const PLURAL: Readonly<Record<string, string>> = { service: 'services', check: 'checks' };
 
-/** Parses a configuration text. @throws InputError with all errors of the text, each with file, line, column and key */
-export function parseConfigText(source: ConfigText, origins: Origins): ParsedText {
+/**
+ * Parses a configuration text.
+ * @param secrets must be left out for a text from another machine, whose references are then refused
+ * @throws InputError with all errors of the text, each with file, line, column and key
+ */
+export function parseConfigText(source: ConfigText, origins: Origins, secrets = new SecretReader()): ParsedText {
   // A blank file is an empty configuration in both formats.
   const document = parseInput(source.text, source.name, source.text.trim() === '' ? 'hcl' : source.format);
   refuseProtoKey(source.text, document);
-  const reader = new TextReader(document, origins);
+  const reader = new TextReader(document, origins, secrets);
   reader.readGroup(document.plain, [], '');
   const [first, ...others] = reader.problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
@@ -71,10 +78,12 @@ class TextReader {
   readonly problems: InputError[] = [];
   readonly #document: HclDocument;
   readonly #origins: Origins;
+  readonly #secrets: SecretReader;
 
-  constructor(document: HclDocument, origins: Origins) {
+  constructor(document: HclDocument, origins: Origins, secrets: SecretReader) {
     this.#document = document;
     this.#origins = origins;
+    this.#secrets = secrets;
   }
 
   /** Reads a group's members. `path` has the spelling of the text; `prefix` is the group's key with a dot, or empty at the top. */
@@ -118,15 +127,19 @@ class TextReader {
       this.#report(`there is a second ${option.key}: several stand under ${PLURAL[option.key]}`, [...path, '1']);
       return;
     }
+    const origin = new Origin(this.#document, path);
+    const context = { option, origin, reader: this.#secrets, problems: this.problems };
+    // The secrets of the CA depend on its provider, so `resolveCaConfig` reads them later.
+    const resolved = option === CA_CONFIG ? value : resolveReferences(value, context);
     try {
       this.#keep(
         option,
-        decodeOption(option, value, (warning) => this.warnings.push(warning)),
+        decodeOption(option, resolved, (warning) => this.warnings.push(warning)),
         path,
       );
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      this.problems.push(...locateFaults(error, new Origin(this.#document, path)));
+      this.problems.push(...locateFaults(error, origin));
     }
   }
 
@@ -152,10 +165,10 @@ class TextReader {
     if (option.replacedBy !== undefined) this.#origins.noteOption(option.replacedBy, origin);
     const implied = IMPLIED_OPTIONS.get(option.key);
     if (implied !== undefined) this.#origins.noteOption(implied, origin);
-    if (!Array.isArray(decoded)) return;
-    for (const [position, item] of decoded.entries()) {
+    if (typeof decoded !== 'object' || decoded === null) return;
+    for (const [step, item] of Object.entries(decoded)) {
       if (typeof item !== 'object' || item === null) continue;
-      const itemPath = PLURAL[option.key] === undefined ? [...path, String(position)] : path;
+      const itemPath = PLURAL[option.key] === undefined ? [...path, step] : path;
       this.#origins.noteBlock(item, new Origin(this.#document, itemPath));
     }
   }

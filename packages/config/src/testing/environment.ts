@@ -32,7 +32,9 @@ export function memoryFiles(texts: Readonly<Record<string, string>>): ConfigFile
 }
 
 export function testEnvironment(texts: Readonly<Record<string, string>> = {}, interfaces = [LOOPBACK, PRIVATE]): LoadEnvironment {
-  return { hostname: 'host1', listInterfaces: () => interfaces, files: memoryFiles(texts) };
+  const files = memoryFiles(texts);
+  const secrets = { readFile: (path: string) => files.read(path), readVariable: () => undefined };
+  return { hostname: 'host1', listInterfaces: () => interfaces, files, secrets };
 }
 
 /** Loads these files in their order, with -dev. */

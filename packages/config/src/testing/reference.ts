@@ -4,7 +4,7 @@ import { IMPLIED_OPTIONS } from '../source/index.ts';
 /** Formats an option as a row of the table in docs/reference/config.md. */
 export function formatReferenceRow(option: Option): string {
   const flag = option.flag === undefined ? '' : `\`-${option.flag}\``;
-  return `| \`${option.key}\` | ${flag} | ${TYPE_NAMES[option.type]} | ${formatDefault(option)} | ${formatReload(option)} | ${option.doc}${formatStatus(option)} |`;
+  return `| \`${option.key}\` | ${flag} | ${TYPE_NAMES[option.type]} | ${formatDefault(option)} | ${formatReload(option)} | ${option.doc}${formatSecrecy(option)}${formatStatus(option)} |`;
 }
 
 /** The rows of all options, in the order of the option table. */
@@ -42,6 +42,11 @@ function formatReload(option: Option): '' | 'partly' | 'yes' {
   const reloaded = acting.filter(({ reloads }) => reloads !== undefined);
   if (reloaded.length === 0) return '';
   return reloaded.length === acting.length ? 'yes' : 'partly';
+}
+
+function formatSecrecy({ isSecret, secretFields }: Option): string {
+  if (isSecret) return ' *A [secret](secrets.md).*';
+  return secretFields === undefined ? '' : ' *May contain [secrets](secrets.md).*';
 }
 
 function formatStatus(option: Option): string {
