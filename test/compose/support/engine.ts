@@ -11,18 +11,23 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
  * reads its name from `LICTOR_IMAGE`. @returns the reason why there is no image; in CI that is an error instead
  */
 export function prepareImage(image = IMAGE, clone = ROOT): string | undefined {
-  const problem = engineProblem();
-  if (problem !== undefined) {
-    if (process.env['CI'] === 'true') throw new Error(`CI must have a container engine (.ci/containers): ${problem}`);
-    process.stderr.write(`skipped, test/compose: ${problem}\n`);
-    return problem;
-  }
+  const problem = missingEngine();
+  if (problem !== undefined) return problem;
   const base = process.env['LICTOR_IMAGE_BASE'] ?? buildBase();
   must(join(clone, 'docker/build.sh'), [image], { BASE: base });
   process.env['LICTOR_IMAGE'] = image;
   // Ryuk would need an image from a registry, and the tests remove their containers themselves.
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
   return undefined;
+}
+
+/** Returns and prints the reason why no containers can run. In CI that is an error instead. */
+export function missingEngine(): string | undefined {
+  const problem = engineProblem();
+  if (problem === undefined) return undefined;
+  if (process.env['CI'] === 'true') throw new Error(`CI must have a container engine (.ci/containers): ${problem}`);
+  process.stderr.write(`skipped: ${problem}\n`);
+  return problem;
 }
 
 /** Returns `docker-compose` if it is installed, else `docker compose`. */
