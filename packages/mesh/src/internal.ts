@@ -85,7 +85,7 @@ export { type CallFacts, Tap } from './observed-traffic/tap.ts';
 export { type FieldPath, type FieldProblem, fieldProblemsOf, joinProblems, META_MAX_PAIRS } from './problems.ts';
 export { DEFAULT_ACCESS_LOG_FIELDS } from './proxy-settings/access-log.ts';
 export { type ExposedPath, exposedPathsOf } from './proxy-settings/exposed-paths.ts';
-export { escapeFormat, type FormatVariable, parseFormat } from './proxy-settings/format.ts';
+export { escapeFormat, type FormatVariable, PROXY_SECRET, parseFormat } from './proxy-settings/format.ts';
 export { NS_PER_MS, OpaqueConfig, type Warn } from './proxy-settings/opaque-config.ts';
 export * from './proxy-settings/upstream.ts';
 export { regexSize } from './regex-size.ts';

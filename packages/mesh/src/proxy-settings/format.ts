@@ -13,6 +13,12 @@ export interface FormatVariable {
 /** A string is literal text, in which `%%` has become one percent sign. */
 export type FormatPart = string | FormatVariable;
 
+/**
+ * The proxy's own credentials, which `%ENVIRONMENT(name)%` never reads. Otherwise a user who may write a service's router could make the
+ * callers' proxies send their credentials to that service in a header.
+ */
+export const PROXY_SECRET = /^(?:(?:CONSUL|LICTOR)_.*(?:TOKEN|AUTH|KEY|LICENSE)|OTEL_.*HEADERS)/i;
+
 const VARIABLE = /%([A-Z_\d]+)(?:\(([^()]*)\))?(?::(\d{1,9}))?%/y;
 
 const combine = (prefixes: string, suffixes: string): string[] =>
@@ -76,10 +82,16 @@ export function parseFormat(format: string, accepts: (variable: FormatVariable) 
   return [...parts, literal].filter((part) => part !== '');
 }
 
-/** Doubles the percent signs that are text, because a single stray one makes Envoy refuse all routes of a listener. */
+/**
+ * Makes a header's value safe for Envoy. It doubles the percent signs that are text, because a single stray one makes Envoy refuse all routes
+ * of a listener. A variable that would read the proxy's credentials becomes `-`, as if they were not set.
+ */
 export function escapeFormat(format: string): string {
   return parseFormat(format)
-    .map((part) => (typeof part === 'string' ? part.replaceAll('%', '%%') : part.text))
+    .map((part) => {
+      if (typeof part === 'string') return part.replaceAll('%', '%%');
+      return part.name === 'ENVIRONMENT' && PROXY_SECRET.test(part.argument ?? '') ? '-' : part.text;
+    })
     .join('');
 }
 

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { TLSSocket } from 'node:tls';
 import { joinHostPort, type Random } from '@lictor/base';
-import type { FormatVariable } from '@lictor/mesh/internal';
+import { type FormatVariable, PROXY_SECRET } from '@lictor/mesh/internal';
 import type { HttpRequest } from './exchange.ts';
 import { compileTimeFormat } from './format-time.ts';
 import { RequestIds } from './forwarded.ts';
@@ -37,12 +37,6 @@ export interface VariableContext {
   /** The environment variables that `%ENVIRONMENT(name)%` may read. Default: none. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 }
-
-/**
- * The proxy's own credentials, which `%ENVIRONMENT(name)%` never reads. Otherwise a user who may write a service's router could make the
- * callers' proxies send their credentials to that service in a header.
- */
-const OWN_SECRET = /^(?:(?:CONSUL|LICTOR)_.*(?:TOKEN|AUTH|KEY|LICENSE)|OTEL_.*HEADERS)/i;
 
 const hostOf = (address: string | undefined): string | undefined => address?.replace(/^\[|\]?:\d+$/g, '');
 const portOf = (address: string | undefined): string | undefined => address?.slice(address.lastIndexOf(':') + 1);
@@ -90,7 +84,7 @@ const COMPILERS: Readonly<Record<string, (argument: string, context: VariableCon
     time(format, 'utc', ({ request }) => peerCertificate(request?.caller.socket)?.validToDate.getTime()),
   HOSTNAME: () => constant(hostname()),
   ENVIRONMENT: (name, { environment = {} }) =>
-    constant((Object.hasOwn(environment, name) && !OWN_SECRET.test(name) ? environment[name] : undefined) ?? '-'),
+    constant((Object.hasOwn(environment, name) && !PROXY_SECRET.test(name) ? environment[name] : undefined) ?? '-'),
   UNIQUE_ID: (_, { random }) => {
     const ids = new RequestIds(random);
     return () => ids.next();
