@@ -32,6 +32,8 @@ function providerOf(set: ResourceSet, entry: JwtProvider): Provider {
   // Envoy acknowledges a discovered filter whose keys it cannot read, so no rejection would tell the operator.
   if (keys?.Local?.JWKS && !hasKey(keys.Local.JWKS))
     set.warn(`jwt-provider/${Name}: JSONWebKeySet.Local.JWKS has no usable key, so no token is verified`);
+  if (keys?.Remote?.JWKSCluster?.TLSCertificates?.CaCertificateProviderInstance !== undefined)
+    set.warn(`jwt-provider/${Name}: CaCertificateProviderInstance is ignored, so the CAs of Envoy's machine are trusted: use TrustedCA`);
   return {
     issuer: entry.Issuer,
     audiences: entry.Audiences,

@@ -17,7 +17,7 @@ it('refuses a provider without keys, and a folder in place of a file', async () 
 });
 
 it.each([
-  [{ CaCertificateProviderInstance: { InstanceName: 'ca' } }, 'works only with Envoy'],
+  [{ CaCertificateProviderInstance: { InstanceName: 'ca' } }, 'is not supported'],
   [{ TrustedCA: { EnvironmentVariable: 'UNSET_TEST_CA' } }, 'the environment variable UNSET_TEST_CA is empty'],
 ])("does not fall back to the machine's CAs with %j", async (TLSCertificates, message) => {
   const { port, sockets } = await listenForTest(createServer());

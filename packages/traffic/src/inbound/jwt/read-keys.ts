@@ -47,7 +47,7 @@ async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Pro
 async function readCa({ JWKSCluster }: Remote): Promise<string | undefined> {
   if (JWKSCluster?.TLSCertificates === undefined) return undefined;
   const trusted = JWKSCluster.TLSCertificates.TrustedCA;
-  if (trusted === undefined) throw new Error('CaCertificateProviderInstance works only with Envoy: use TrustedCA');
+  if (trusted === undefined) throw new Error('CaCertificateProviderInstance is not supported: use TrustedCA');
   const { Filename, InlineBytes, InlineString, EnvironmentVariable } = trusted;
   const bytes = Filename === '' ? Buffer.from(InlineBytes, 'base64') : await readFile(Filename);
   const pem = bytes.toString() || InlineString || (process.env[EnvironmentVariable] ?? '');
