@@ -1,4 +1,6 @@
-import { randomBytes } from 'node:crypto';
+import { Buffer } from 'node:buffer';
+import type { Random } from '@lictor/base';
+import { systemRandom } from '@lictor/base/system';
 import { defineCommand } from '../framework/command.ts';
 import { print } from '../framework/io.ts';
 
@@ -13,6 +15,10 @@ Usage: {program} keygen
 `,
   flags: {},
   run: async ({ io }) => {
-    print(io, randomBytes(KEY_BYTES).toString('base64'));
+    print(io, createGossipKey(systemRandom));
   },
 });
+
+export function createGossipKey(random: Random): string {
+  return Buffer.from(random.bytes(KEY_BYTES)).toString('base64');
+}

@@ -14,6 +14,7 @@ const aclToken = sharedFile(() => import('./acl/token/index.ts'));
 const catalog = sharedFile(() => import('./catalog.ts'));
 const config = sharedFile(() => import('./config/index.ts'));
 const connectCa = sharedFile(() => import('./connect/ca.ts'));
+const init = sharedFile(() => import('./init/index.ts'));
 const intention = sharedFile(() => import('./intention/index.ts'));
 const kubernetesRelease = sharedFile(() => import('./kubernetes/release.ts'));
 const kubernetesRemote = sharedFile(() => import('./kubernetes/remote.ts'));
@@ -111,6 +112,9 @@ export const commandTable: CommandTable = {
   exec: ownFile('Run a command on the nodes of the cluster', () => import('./exec/index.ts')),
   'force-leave': membership('forceLeaveCommand', 'Make a failed member count as left'),
   info: localAgent('infoCommand', 'Show internal figures of the agent'),
+  init: init('command', 'Write the files of a secure cluster, or add a node'),
+  'init renew': init('renewCommand', 'Renew the certificates of the servers and the operator'),
+  'init tokens': init('tokensCommand', 'Create the tokens of the nodes in the running cluster'),
   intention: group('intention', 'Allow or deny connections between services'),
   'intention audit': ownFile('Report denials without enforcing them', () => import('./intention/audit.ts')),
   'intention check': intention('checkCommand', 'Tell whether one service may connect to another'),

@@ -186,7 +186,7 @@ function validityOf(days: number, nowMs: number): { readonly notBeforeMs: number
 }
 
 /** Validates the flags, and returns the names and key usages of the certificate. @throws CommandFailure with Consul's text */
-function subjectOf(flags: SubjectFlags): Subject {
+export function subjectOf(flags: SubjectFlags): Subject {
   const { server, client, cli, dc, domain, node } = flags;
   if ([server, client, cli].filter(Boolean).length !== 1) throw new CommandFailure('Please provide either -server, -client, or -cli');
   if (node !== '' && !server) throw new CommandFailure('-node requires -server');
