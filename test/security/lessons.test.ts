@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readTitles } from '../support/titles.ts';
 import dependencies from './dependencies.json' with { type: 'json' };
 import lessons from './lessons.json' with { type: 'json' };
 
@@ -62,11 +63,8 @@ function testFiles(folder: string): string[] {
   });
 }
 
-/** The text that follows `describe(`, `it(`, `it.each(...)(` and their like. */
 function titlesOf(file: string): Title[] {
-  const source = readFileSync(join(ROOT, file), 'utf8');
-  const TITLE = /(?:\b(?:describe|it|test)(?:\.\w+)?\(|\)\()\s*(?:'((?:[^'\\\n]|\\.)*)'|"((?:[^"\\\n]|\\.)*)"|`((?:[^`\\]|\\.)*)`)/g;
-  return [...source.matchAll(TITLE)].map((match) => ({ file, text: match[1] ?? match[2] ?? match[3] ?? '' }));
+  return readTitles(join(ROOT, file)).map((text) => ({ file, text }));
 }
 
 function names(title: string, id: string): boolean {
