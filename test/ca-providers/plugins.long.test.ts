@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -16,8 +16,7 @@ describe.skipIf(missingPrograms('bash', 'jq', 'openssl').length > 0)('the plug-i
     folder = mkdtempSync(join(tmpdir(), 'lictor-plugins-'));
     symlinkSync(join(ROOT, 'packages/agent/node_modules'), join(folder, 'node_modules'));
     writeFileSync(join(folder, 'folder-ca.mjs'), blockWith('export default'));
-    writeFileSync(join(folder, 'openssl-ca'), blockWith('#!/usr/bin/env bash'));
-    chmodSync(join(folder, 'openssl-ca'), 0o755);
+    symlinkSync(join(ROOT, 'deploy/ca-plugins/openssl-ca'), join(folder, 'openssl-ca'));
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
