@@ -64,6 +64,8 @@ export interface ProcessAgentOptions<Config = RuntimeConfig> {
 interface Startup extends ResolvedConfig {
   readonly options: ProcessAgentOptions;
   readonly machine: SystemAdapters;
+  /** The configuration after the last reload, from which the parts that start before the local agent take their credentials. */
+  readonly inForce: { config: RuntimeConfig };
   readonly tls: AgentTls;
   readonly tokens: Agent['tokens'];
   readonly deps: Omit<ListenerDeps, 'onStop'>;
@@ -95,16 +97,17 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   const settingsSource = await settingsSourceOf(options, machine);
   const resolved = await resolveConfig({ ...options, settingsSource }, { clock, random, logger: logger.named('settings') });
   const { config } = resolved;
+  const inForce = { config };
 
   // 2. TLS files and tokens. An unusable file must stop the agent before other agents hear of it.
   const tls = loadAgentTls(config, clock.now());
   const tokens = openAgentTokens(config, logger);
 
   // 3. Metrics.
-  const telemetry = startMetrics(config, clock, logger.named('telemetry'));
+  const telemetry = startMetrics(config, clock, logger.named('telemetry'), () => inForce.config);
   onStop(() => telemetry.stop());
   const deps = { clock, random, logger, metrics: telemetry.registry };
-  const startup: Startup = { ...resolved, options, machine, tls, tokens, deps, onStop };
+  const startup: Startup = { ...resolved, options, machine, inForce, tls, tokens, deps, onStop };
 
   // 4. Gossip. A client whose certificate the servers sign joins at once, because only the pool knows their ports.
   const gossip = await startPools(startup);
@@ -146,11 +149,11 @@ async function settingsSourceOf(options: ProcessAgentOptions, { clock, routeTo }
 }
 
 /** A development server runs without gossip when the port is disabled or taken by another agent. @throws LictorError, GossipError */
-async function startPools({ config, machine, deps, onStop }: Startup): Promise<Gossip | undefined> {
+async function startPools({ config, inForce, machine, deps, onStop }: Startup): Promise<Gossip | undefined> {
   const isDevServer = config.devMode && config.server;
   if (isDevServer && config.ports.serfLan <= 0) return undefined;
   try {
-    const gossip = await startGossip(config, { ...deps, wrapTransport: machine.wrapGossip });
+    const gossip = await startGossip(() => inForce.config, { ...deps, wrapTransport: machine.wrapGossip });
     onStop(() => gossip.stop());
     return gossip;
   } catch (error) {
@@ -168,6 +171,7 @@ async function startRole(startup: Startup, gossip: Gossip | undefined): Promise<
     datacenters: gossip?.datacenters,
     federation: gossip?.federation,
     keyrings: gossip?.keyrings,
+    currentConfig: () => startup.inForce.config,
     agentToken: () => tokens.forAgent(),
     replicationToken: () => tokens.get('replication'),
     fetched: stored && { stored, useAgentToken: (token) => tokens.reloadAgentToken(token) },
@@ -204,6 +208,7 @@ async function startLocalAgent(
     version: API_VERSION,
     loadConfig: startup.loadConfig,
     onReload: (next) => {
+      startup.inForce.config = next;
       options.logs.setLevel(next.log.level);
       deps.metrics.setFilter(next.telemetry.prefixFilter, next.telemetry.filterDefault);
       role.reload(next, agent.tls.internalRpc);

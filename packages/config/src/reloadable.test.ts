@@ -38,10 +38,13 @@ const SAMPLES: readonly (readonly [RegExp, unknown])[] = [
   [/tls_min_version$/, 'TLSv1_3'],
   [/tls_cipher_suites$/, 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'],
 ];
+const AUTO_CONFIG = 'server = false verify_outgoing = true auto_config { enabled = true intro_token = "jwt" server_addresses = ["a"] }';
 /** What an option needs besides `SERVER` before it can be switched on. */
 const PREREQUISITES: Readonly<Record<string, string>> = {
   'auto_encrypt.tls': 'server = false',
   'auto_config.enabled': 'server = false verify_outgoing = true auto_config { intro_token = "jwt" server_addresses = ["a"] }',
+  'auto_config.intro_token': AUTO_CONFIG,
+  'telemetry.otlp_endpoint': 'telemetry { otlp_endpoint = "http://first" }',
   'auto_config.authorization.enabled': 'auto_config { authorization { static { jwks_url = "https://issuer" } } }',
 };
 /** The options of snapshots need a destination, and those of its keys each other. */
@@ -101,7 +104,8 @@ describe('a reload after the change of one option', () => {
   it.each(options.map((option) => [option.key, option] as const))('does what the reference page says: %s', (key, option) => {
     const [running, loaded] = change(option);
     const merged = mergeReloaded(running, loaded);
-    const promised = formatReferenceRow(option).split('|')[5]?.trim();
+    // The samples change the addresses of a list, and not its credentials.
+    const promised = formatReferenceRow(option).split('|')[5]?.trim().replace('credentials', '');
     expect({
       hasChanged: settingsOf(merged) !== settingsOf(running),
       ignored: findIgnoredKeys(merged, loaded),
@@ -110,10 +114,51 @@ describe('a reload after the change of one option', () => {
   });
 });
 
+describe('an option whose value is hidden, or whose name suggests a secret', () => {
+  const hiddenIn = (value: unknown): string[] => {
+    if (value instanceof Secret) return [value.reveal()];
+    return typeof value === 'object' && value !== null ? Object.values(value).flatMap(hiddenIn) : [];
+  };
+
+  it('takes references', () => {
+    const withTexts = ALL_OPTIONS.filter(({ type, doc }) => /^(string|map)/.test(type) && !doc.startsWith('This option is an error'));
+    const secret = withTexts.filter((option) => {
+      const [before, after] = change(option).map((config) => hiddenIn(config).join());
+      return before !== after || /(token|secret|password|(access|private|api)_key)$/.test(option.key);
+    });
+    expect(secret.map(({ key }) => key)).toEqual(expect.arrayContaining(['encrypt', 'telemetry.otlp_headers']));
+    expect(secret.filter(({ isSecret, secretFields }) => !isSecret && secretFields === undefined)).toEqual([]);
+  });
+});
+
+describe('new credentials', () => {
+  const ENTRY = '["provider=aws tag_value=TARGET secret_access_key=SECRET"]';
+  const FEDERATED =
+    'primary_datacenter = "other" verify_incoming = true verify_server_hostname = true connect { enable_mesh_gateway_wan_federation = true }';
+
+  it.each([
+    ['retry_join', '', `retry_join = ${ENTRY}`],
+    ['retry_join_wan', '', `retry_join_wan = ${ENTRY}`],
+    ['primary_gateways', FEDERATED, `primary_gateways = ${ENTRY}`],
+    ['auto_config.server_addresses', AUTO_CONFIG, `auto_config { server_addresses = ${ENTRY} }`],
+    ['snapshots.aws_storage.session_token', S3, 'snapshots { aws_storage { s3_endpoint = "TARGET" session_token = "SECRET" } }'],
+  ])('in %s are reloaded only while their target stays the same', (key, base, text) => {
+    const running = load(SERVER, base, text);
+    const reload = (next: string) => {
+      const loaded = load(SERVER, base, next.replace('SECRET', 'ROTATED'));
+      const merged = mergeReloaded(running, loaded);
+      return { isInForce: settingsOf(merged).includes('ROTATED'), isIgnored: findIgnoredKeys(merged, loaded).includes(key) };
+    };
+    expect(reload(text)).toEqual({ isInForce: true, isIgnored: false });
+    expect(reload(text.replace('TARGET', 'other'))).toEqual({ isInForce: false, isIgnored: true });
+  });
+});
+
 describe('the ignored keys', () => {
   it.each([
     ['an old name', 'start_join = ["a"] retry_join = ["b"]', 'start_join = ["c"] retry_join = ["b"]', ['start_join']],
     ['a renamed key with the same value', 'start_join = ["a"]', 'retry_join = ["a"]', []],
+    ['a first collector', '', 'telemetry { otlp_endpoint = "http://collector" }', ['telemetry.otlp_endpoint']],
     ['a removed key', 'ports { http = 9 }', '', ['ports.http']],
     ['a default that is spelled out', '', 'ports { http = 8500 } retry_join = [] tls { https { verify_incoming = false } }', []],
     ['a key with many consequences', '', 'bind_addr = "10.0.0.9"', ['bind_addr']],

@@ -3,6 +3,7 @@ import type { TlsFiles } from '@lictor/pki/tls';
 import type { OptionSources } from './built-config.ts';
 import { ALL_OPTIONS, type Option } from './options/index.ts';
 import { fieldOf, type RuntimeConfig, withValueAt } from './runtime-config.ts';
+import { findRotations } from './secrets/rotation.ts';
 import { IMPLIED_OPTIONS } from './source/index.ts';
 
 const OPTIONS: readonly Option[] = ALL_OPTIONS;
@@ -14,10 +15,11 @@ const INHERITED_KEYS = new Set(OPTIONS.map(({ inherits }) => inherits));
  */
 const EFFECTIVE_OPTIONS = OPTIONS.filter(({ key, status = 'active' }) => status === 'active' && !INHERITED_KEYS.has(key));
 
-/** The running configuration with those fields of the loaded one that options declare in `reloads`. */
+/** The running configuration with those fields of the loaded one that options declare in `reloads`, and with rotated secrets. */
 export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): RuntimeConfig {
   let merged: RuntimeConfig = Object.freeze({ ...running, warnings: loaded.warnings });
-  for (const field of RELOADED_FIELDS) merged = withValueAt(merged, field.split('.'), fieldOf(loaded, field));
+  const rotated = findRotations(running, loaded).flatMap(({ fields }) => fields);
+  for (const field of [...RELOADED_FIELDS, ...rotated]) merged = withValueAt(merged, field.split('.'), fieldOf(loaded, field));
   // A reload turns TLS between agents neither on nor off, because all other agents would have to change at the same moment.
   if (hasSameKindsOfFiles(running.internalRpcTls, loaded.internalRpcTls)) return merged;
   return withValueAt(merged, ['internalRpcTls'], running.internalRpcTls);
@@ -31,7 +33,9 @@ export function mergeReloaded(running: RuntimeConfig, loaded: RuntimeConfig): Ru
 export function findIgnoredKeys(merged: RuntimeConfig, loaded: RuntimeConfig): string[] {
   const [before, after] = [merged.optionSources, loaded.optionSources];
   if (before === undefined || after === undefined) return [];
+  const rotated = new Set<string>(findRotations(merged, loaded).flatMap(({ keys }) => keys));
   const ignored = EFFECTIVE_OPTIONS.filter((option) => {
+    if (rotated.has(option.key)) return false;
     if (option.reloads !== undefined) return option.reloads.some((field) => !isSame(fieldOf(merged, field), fieldOf(loaded, field)));
     return !isSame(before.get(sourceKeyOf(option, before)), after.get(sourceKeyOf(option, after)));
   });

@@ -82,12 +82,12 @@ export class Federation implements GatewayFederation {
     return this.#transport?.receive(message);
   }
 
-  /** Joins the primary datacenter at every interval until `signal` aborts. */
-  async followPrimary(signal: AbortSignal): Promise<void> {
+  /** Joins the primary datacenter at every interval until `signal` aborts. `configured` returns `primary_gateways` after the last reload. */
+  async followPrimary(configured: () => readonly string[], signal: AbortSignal): Promise<void> {
     const { primaryGateways, intervalMs } = this.#settings;
     if (primaryGateways.length === 0) return;
     while (!signal.aborted) {
-      await this.#discoverPrimaryGateways(signal);
+      await this.#discoverPrimaryGateways(configured(), signal);
       if (signal.aborted) return;
       await this.#join(this.#config.primaryDatacenter);
       await sleep(this.#deps.clock, intervalMs, signal).catch(() => undefined);
@@ -95,11 +95,11 @@ export class Federation implements GatewayFederation {
   }
 
   /** A cloud is asked only while no server of the primary is alive, because those announce their gateways themselves. */
-  async #discoverPrimaryGateways(signal: AbortSignal): Promise<void> {
+  async #discoverPrimaryGateways(configured: readonly string[], signal: AbortSignal): Promise<void> {
     const { primaryDatacenter } = this.#config;
     if (this.pool.members().some((member) => member.status === 'alive' && datacenterOf(member) === primaryDatacenter)) return;
     const discover = (addresses: readonly string[]) => discoverAddresses(addresses, this.#deps, signal);
-    const found = await joinTargets(this.#settings.primaryGateways, { discover, defaultPort: GATEWAY_PORT });
+    const found = await joinTargets(configured, { discover, defaultPort: GATEWAY_PORT });
     if (found.length > 0) this.#primaryGateways = found;
   }
 

@@ -36,7 +36,8 @@ interface StartedPool {
 }
 
 /** Starts the pools, each with this agent as its only member. @throws LictorError, GossipError when a port is taken or a key cannot be used */
-export async function startGossip(config: RuntimeConfig, { logger, ...deps }: PoolDeps): Promise<Gossip> {
+export async function startGossip(currentConfig: () => RuntimeConfig, { logger, ...deps }: PoolDeps): Promise<Gossip> {
+  const config = currentConfig();
   const { lan, wan, federation: gateways } = config.gossip;
   const started: StartedPool[] = [];
   const stopping = new AbortController();
@@ -45,7 +46,9 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
     for (const { snapshotStore } of started) snapshotStore?.stop();
     await Promise.all(started.map(({ pool }) => pool.stop()));
   };
-  const discover = (addresses: readonly string[]) => discoverAddresses(addresses, { ...deps, logger }, stopping.signal);
+  // Each search takes the entries of the current configuration, because a reload may have changed their credentials.
+  const discoverFor = (pool: 'lan' | 'wan') => () =>
+    discoverAddresses(currentConfig().gossip[pool]?.join.addresses ?? [], { ...deps, logger }, stopping.signal);
   const depsOf = (isWan: boolean): PoolDeps => ({ ...deps, logger: logger.named(isWan ? 'serf.wan' : 'serf.lan') });
   const start = async (isWan: boolean, given?: GossipPool): Promise<GossipPool> => {
     const poolConfig = isWan && wan !== null ? wan : lan;
@@ -75,8 +78,9 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
       keyrings: keyringsOf(lanPool, wanPool),
       join: async () => {
         for (const { snapshotStore } of started) void snapshotStore?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
-        void federation?.followPrimary(stopping.signal);
+        void federation?.followPrimary(() => currentConfig().gossip.federation?.primaryGateways ?? [], stopping.signal);
         const joined = started.map(async ({ pool, join, port }) => {
+          const discover = discoverFor(pool === lanPool ? 'lan' : 'wan');
           const hasJoined = await retryJoin(join, { ...deps, logger, pool, discover, defaultPort: port }, stopping.signal);
           if (hasJoined && pool === lanPool) inPool.resolve();
           return hasJoined;
@@ -84,6 +88,7 @@ export async function startGossip(config: RuntimeConfig, { logger, ...deps }: Po
         const hasJoined = (await Promise.all(joined)).every(Boolean);
         if (hasJoined && !config.server && !stopping.signal.aborted) {
           const { addresses, intervalMs } = lan.join;
+          const discover = discoverFor('lan');
           const end = findServers({ ...deps, logger, pool: lanPool, addresses, discover, defaultPort: lan.port, intervalMs });
           stopping.signal.addEventListener('abort', end, { once: true });
         }

@@ -17,7 +17,7 @@ export interface Enrollment {
   readonly dnsSans: readonly string[];
   readonly ipSans: readonly string[];
   /** The servers to ask while gossip knows none. */
-  readonly servers: ServerAddresses;
+  servers(): ServerAddresses;
   /** Keeps the identity for the next start. Without it the key stays in memory. */
   readonly store?: { read(): EnrolledIdentity | undefined; write(identity: EnrolledIdentity): void };
   enroll(calls: ReturnType<typeof createEnrolledCalls>, ...request: Parameters<Enroll>): ReturnType<Enroll>;
@@ -48,7 +48,7 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
 
   const addresses = async (): Promise<readonly string[]> => {
     const known = source.servers().map(({ address }) => address);
-    return known.length > 0 ? known : resolveServers(enrollment.servers, deps, stopping.signal);
+    return known.length > 0 ? known : resolveServers(enrollment.servers(), deps, stopping.signal);
   };
   const stop = (): void => {
     autoEncrypt?.stop();
@@ -100,13 +100,14 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
 }
 
 /** Returns undefined without `auto_encrypt.tls`. */
-export function createAutoEncryptEnrollment({ autoEncrypt, gossip, ports }: RuntimeConfig): Enrollment | undefined {
+export function createAutoEncryptEnrollment(currentConfig: () => RuntimeConfig): Enrollment | undefined {
+  const { autoEncrypt, ports } = currentConfig();
   if (!autoEncrypt.tls) return undefined;
   return {
     kind: 'auto-encrypt',
     dnsSans: autoEncrypt.dnsSans,
     ipSans: autoEncrypt.ipSans,
-    servers: { join: gossip.lan.join.addresses, serverPort: ports.server },
+    servers: () => ({ join: currentConfig().gossip.lan.join.addresses, serverPort: ports.server }),
     enroll: (calls, ...request) => calls.enroll(...request),
   };
 }

@@ -13,7 +13,7 @@ import { clientStats } from './stats.ts';
 export function createClientRole(config: RuntimeConfig, lan: GossipPool, { logger: parent, machine, ...deps }: RoleDeps): NodeRole {
   const logger = parent.named('client');
   const enrollDeps = { ...deps, machine, logger: parent.named('auto_config') };
-  const enrollment = createAutoEncryptEnrollment(config) ?? createAutoConfigEnrollment(config, lan, enrollDeps);
+  const enrollment = createAutoEncryptEnrollment(deps.currentConfig) ?? createAutoConfigEnrollment(config, lan, enrollDeps);
   const enrolled = enrollment && createAutoEncryptClient(config, lan, enrollment, enrollDeps);
   const calls = enrolled?.calls ?? createAgentCalls(rpcTlsIfUsed(config, deps.rpcTls), { ...deps, logger });
   const servers = new ServerList({

@@ -29,6 +29,8 @@ export interface RoleDeps extends CommonDeps {
   /** Present when other datacenters are reached through their mesh gateways. */
   readonly federation?: GatewayFederation | undefined;
   readonly keyrings: GossipKeyrings | undefined;
+  /** Returns the configuration after the last reload, which may have new credentials. */
+  readonly currentConfig: () => RuntimeConfig;
   /** Returns the token for the agent's own calls. */
   readonly agentToken: () => Secret;
   /** Returns the token with which a server reads from the primary datacenter. */

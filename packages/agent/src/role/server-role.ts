@@ -24,7 +24,7 @@ import { serverStats } from './stats.ts';
 /** Creates the role of a server, which keeps the replicated state and votes in Raft. @throws LictorError for TLS files that cannot be used */
 export function createServerRole(
   config: RuntimeConfig,
-  { lan, datacenters, keyrings, serverTiming, machine, rpcTls, ...deps }: RoleDeps,
+  { lan, datacenters, keyrings, serverTiming, machine, rpcTls, currentConfig, ...deps }: RoleDeps,
 ): NodeRole {
   const { serverSettings } = config;
   // Without gossip no other server can find this one, so it does not listen for them.
@@ -35,7 +35,7 @@ export function createServerRole(
   const failed = Promise.withResolvers<Error>();
   const server = createServer(createServerConfig({ ...config, ...serverSettings, network, acl, ...serverTiming }), {
     ...deps,
-    snapshotPlan: snapshotPlanOf(config),
+    snapshotPlan: snapshotPlanOf(currentConfig),
     caProviders: createCaProviders(config.connect, deps),
     routeTo: machine.routeTo,
     wrapStorage: machine.wrapStorage,

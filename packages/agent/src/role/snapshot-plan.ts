@@ -10,10 +10,15 @@ import type { SnapshotDestination, SnapshotPlan } from '@lictor/server/internal'
 const READ_BYTES = 512 * 1024;
 
 /** The schedule of snapshots that a server's configuration asks for, if any. */
-export function snapshotPlanOf({ snapshots }: RuntimeConfig): SnapshotPlan | undefined {
+export function snapshotPlanOf(currentConfig: () => RuntimeConfig): SnapshotPlan | undefined {
+  const { snapshots } = currentConfig();
   if (snapshots === undefined) return undefined;
   const { intervalMs, retain, storage } = snapshots;
-  return { intervalMs, retain, destination: storage.kind === 'folder' ? folderDestination(storage.path) : s3Destination(storage) };
+  return {
+    intervalMs,
+    retain,
+    destination: storage.kind === 'folder' ? folderDestination(storage.path) : s3Destination(storage, currentConfig),
+  };
 }
 
 /** Keeps snapshots as files that only the agent's user can read, because they hold the secrets of tokens and the CA's keys. */
@@ -51,10 +56,18 @@ async function syncFolder(folder: string): Promise<void> {
 }
 
 /** Keeps snapshots in a bucket. The AWS SDK is loaded at the first use, so a server that never leads does not hold it in memory. */
-function s3Destination({ keyPrefix, ...settings }: S3SnapshotStorage): SnapshotDestination {
+function s3Destination({ keyPrefix, ...settings }: S3SnapshotStorage, currentConfig: () => RuntimeConfig): SnapshotDestination {
   const folder = keyPrefix === '' ? '' : `${keyPrefix}/`;
-  let store: ObjectStore | undefined;
-  const open = async (): Promise<ObjectStore> => (store ??= await (await import('@lictor/cloud')).openS3Store(settings));
+  let opened: { readonly store: ObjectStore; readonly keys: S3SnapshotStorage['keys'] } | undefined;
+  const open = async (): Promise<ObjectStore> => {
+    const storage = currentConfig().snapshots?.storage;
+    const { keys } = storage?.kind === 's3' ? storage : settings;
+    if (opened === undefined || opened.keys !== keys) {
+      const { openS3Store } = await import('@lictor/cloud');
+      opened = { store: await openS3Store({ ...settings, keys }), keys };
+    }
+    return opened.store;
+  };
   return {
     locate: (name) => `s3://${settings.bucket}/${folder}${name}`,
     put: async (name, archive, signal) => (await open()).put(folder + name, Readable.from([archive]), signal),

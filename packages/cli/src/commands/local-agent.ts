@@ -38,7 +38,15 @@ Usage: {program} reload [options]
   run: async ({ io, client }) => {
     const { ignoredKeys } = await withErrorPrefix('Error reloading', () => client().agent.reloadAndReport());
     print(io, 'Configuration reload triggered');
-    if (ignoredKeys.length > 0) printError(io, `These changes take effect after a restart only: ${ignoredKeys.join(', ')}`);
+    if (ignoredKeys.length === 0) return;
+    const { remedyForStoredOption } = await import('@lictor/config/internal');
+    const afterRestart: string[] = [];
+    for (const key of ignoredKeys) {
+      const remedy = remedyForStoredOption(key);
+      if (remedy === undefined) afterRestart.push(key);
+      else printError(io, `The new ${key} does not replace the value that the cluster has: ${remedy}`);
+    }
+    if (afterRestart.length > 0) printError(io, `These changes take effect after a restart only: ${afterRestart.join(', ')}`);
   },
 });
 

@@ -11,6 +11,8 @@ export type StoredTokens = ReadonlyMap<TokenKind, Secret>;
 export interface TokenFile {
   load(): StoredTokens;
   save(tokens: StoredTokens): Promise<void>;
+  /** Is called when a reload changes a configured token over which a stored one takes precedence. */
+  onOverridden?(kind: TokenKind): void;
 }
 
 /** The agent's own tokens. Those set through the API take precedence over configured ones. */
@@ -49,7 +51,10 @@ export class AgentTokenStore {
       (kind) => configured[kind].reveal() !== this.#configured[kind].reveal(),
     );
     this.#configured = configured;
-    for (const kind of changed) if (this.#file === undefined || this.get(kind).isEmpty) this.#overrides.delete(kind);
+    for (const kind of changed) {
+      if (this.#file === undefined || this.get(kind).isEmpty) this.#overrides.delete(kind);
+      else if (!configured[kind].isEmpty && this.get(kind).reveal() !== configured[kind].reveal()) this.#file.onOverridden?.(kind);
+    }
     if (changed.length > 0) this.#notify();
   }
 

@@ -1,6 +1,6 @@
 import type { AgentLifecycle } from '@lictor/api/internal';
 import type { Logger } from '@lictor/base';
-import { type AgentTls, findIgnoredKeys, mergeReloaded, type RuntimeConfig } from '@lictor/config/internal';
+import { type AgentTls, findIgnoredKeys, mergeReloaded, remedyForStoredOption, type RuntimeConfig } from '@lictor/config/internal';
 import { validateCheck, validateService } from '@lictor/mesh/internal';
 import { InputError, LictorError } from '@lictor/protocol/internal';
 import { checkRunnable } from '../checks/index.ts';
@@ -58,7 +58,7 @@ export class Lifecycle implements AgentLifecycle {
     const tls = this.#loadTls(next);
     for (const warning of next.warnings) logger.warn(warning);
     const ignored = findIgnoredKeys(next, loaded);
-    if (ignored.length > 0) logger.warn('some changes take effect after a restart only', { options: ignored.join(', ') });
+    warnOfIgnored(ignored, logger);
     await this.#deps.apply(next, tls);
     this.#ignoredKeys = ignored;
   }
@@ -81,6 +81,16 @@ export class Lifecycle implements AgentLifecycle {
       throw notReloaded(error.detail, error);
     }
   }
+}
+
+function warnOfIgnored(keys: readonly string[], logger: Logger): void {
+  const afterRestart: string[] = [];
+  for (const option of keys) {
+    const remedy = remedyForStoredOption(option);
+    if (remedy === undefined) afterRestart.push(option);
+    else logger.warn('a changed option does not replace the value that the cluster has', { option, remedy });
+  }
+  if (afterRestart.length > 0) logger.warn('some changes take effect after a restart only', { options: afterRestart.join(', ') });
 }
 
 function notReloaded(why: string, cause: Error): LictorError {

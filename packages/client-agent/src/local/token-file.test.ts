@@ -18,12 +18,13 @@ function setUp(persists: boolean) {
 
 describe("the agent's tokens", () => {
   it("are stored in Consul's format, for the owner only, and outlast reloads and restarts", async () => {
-    const { config, file, open } = setUp(true);
+    const { config, file, logger, open } = setUp(true);
     const tokens = open();
     await Promise.all([tokens.set('agent', new Secret('a')), tokens.set('configFileRegistration', new Secret('b'))]);
     expect(readFileSync(file, 'utf8')).toBe('{"agent":"a","config_file_service_registration":"b"}');
     expect(statSync(file).mode & 0o777).toBe(0o600);
     tokens.reload({ ...config.tokens, agent: new Secret('changed') });
+    expect(logger.lines).toMatchObject([{ message: 'acl.tokens.agent is not used: a stored token takes precedence' }]);
     expect([tokens.forAgent().reveal(), open().forAgent().reveal()]).toEqual(['a', 'a']);
   });
 

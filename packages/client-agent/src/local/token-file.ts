@@ -23,7 +23,11 @@ export function openAgentTokens({ tokens, aclOptions, dataDir }: TokenConfig, lo
   if (!aclOptions.persistsTokens || dataDir === null) return new AgentTokenStore(tokens);
   const file = join(dataDir, 'acl-tokens.json');
   const files = new DurableFiles();
-  return new AgentTokenStore(tokens, { load: () => load(file, tokens, logger), save: (stored) => save(file, stored, files) });
+  return new AgentTokenStore(tokens, {
+    load: () => load(file, tokens, logger),
+    save: (stored) => save(file, stored, files),
+    onOverridden: (kind) => warnOfOverride(kind, file, logger),
+  });
 }
 
 function load(file: string, configured: RuntimeConfig['tokens'], logger: Logger): StoredTokens {
@@ -35,9 +39,14 @@ function load(file: string, configured: RuntimeConfig['tokens'], logger: Logger)
     return new Map();
   }
   for (const kind of stored.keys()) {
-    if (!configured[kind].isEmpty) logger.warn(`acl.tokens.${KEYS[kind]} is not used: a stored token takes precedence`, { file });
+    if (!configured[kind].isEmpty) warnOfOverride(kind, file, logger);
   }
   return stored;
+}
+
+function warnOfOverride(kind: keyof typeof KEYS, file: string, logger: Logger): void {
+  const remedy = 'replace it with `lictor acl set-agent-token`';
+  logger.warn(`acl.tokens.${KEYS[kind]} is not used: a stored token takes precedence`, { file, remedy });
 }
 
 /** The parser's error is dropped, because it quotes the secrets. */

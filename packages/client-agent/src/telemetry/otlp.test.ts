@@ -11,7 +11,7 @@ describe('OTLP', () => {
     onTestFinished(() => server.close());
     const clock = new FakeClock();
     const collector = { url: new URL(`http://${server.address}/v1/metrics`), headers: {} };
-    const sink = new OtlpSink({ collector, intervalMs: 1000, resource: {} }, clock, silentLogger);
+    const sink = new OtlpSink({ collector: () => collector, intervalMs: 1000, resource: {} }, clock, silentLogger);
     sink.gauge('consul.host.g', 0.5, undefined, 'consul.g');
     sink.count('consul.c', 2, undefined);
     await sink.flush();

@@ -4,7 +4,8 @@ import { tlsOptionsForUrl } from '@lictor/pki/internal';
 import { MAX_SERIES, type MetricsSink, type SeriesId, seriesId, seriesKey } from '@lictor/telemetry';
 
 export interface OtlpSinkOptions {
-  readonly collector: Collector;
+  /** Is asked for each export, because a reload may change the credentials. */
+  readonly collector: () => Collector;
   readonly intervalMs: number;
   readonly resource: Attributes;
 }
@@ -72,7 +73,7 @@ export class OtlpSink implements MetricsSink {
     this.#gauges = new Map();
     const metrics = [...metricsOf(gauges, 'gauge'), ...metricsOf(this.#counters, 'counter'), ...metricsOf(this.#histograms, 'histogram')];
     for (const body of encodeMetrics({ scope: 'lictor-agent', resource }, metrics, this.#startedMs, this.#clock.now())) {
-      if (await this.#client.post(collector, body)) continue;
+      if (await this.#client.post(collector(), body)) continue;
       for (const { name, labels, value } of gauges.values()) update(this.#gauges, name, labels, (newer) => newer ?? value);
       return;
     }

@@ -80,10 +80,15 @@ export interface AgentMetrics {
   stop(): Promise<void>;
 }
 
-/** Starts the configured registry and its sinks. */
-export function startMetrics(config: RuntimeConfig, clock: Clock, logger: Logger = silentLogger): AgentMetrics {
+/** Starts the configured registry and its sinks, which take their credentials from `currentConfig`. */
+export function startMetrics(
+  config: RuntimeConfig,
+  clock: Clock,
+  logger: Logger = silentLogger,
+  currentConfig = () => config,
+): AgentMetrics {
   const { telemetry } = config;
-  const sinks = openSinks(config, hostname(), clock, logger);
+  const sinks = openSinks(currentConfig, hostname(), clock, logger);
   const registry = new MetricsRegistry({
     prefix: telemetry.metricsPrefix,
     hostname: hostname(),

@@ -44,7 +44,7 @@ export const agentOptions = [
   option('pid_file', 'string', 'Write the process ID to this file.', { flag: 'pid-file' }),
   option('leave_on_terminate', 'bool', 'Leave gracefully on SIGTERM. Default: true on clients, false on servers.'),
   option('skip_leave_on_interrupt', 'bool', 'Do not leave on SIGINT. Default: false on clients, true on servers.'),
-  option('auto_reload_config', 'bool', 'Reload when a configuration file, a certificate or its key changes.', {
+  option('auto_reload_config', 'bool', 'Reload when a configuration file, the file of a secret, a certificate or its key changes.', {
     flag: 'auto-reload-config',
     default: false,
   }),

@@ -1,4 +1,5 @@
 import { ALL_OPTIONS, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
+import { ROTATIONS } from '../secrets/rotation.ts';
 import { IMPLIED_OPTIONS } from '../source/index.ts';
 
 /** Formats an option as a row of the table in docs/reference/config.md. */
@@ -34,8 +35,9 @@ function formatDefault(option: Option): string {
 }
 
 /** An old name is reloaded as its new one is, and an option of `tls.defaults` as those are that inherit from it. */
-function formatReload(option: Option): '' | 'partly' | 'yes' {
+function formatReload(option: Option): '' | 'credentials' | 'partly' | 'yes' {
   const current = OPTIONS_BY_KEY.get(option.replacedBy ?? '') ?? option;
+  if (ROTATIONS.some(({ keys }) => keys.some((key) => key === current.key))) return current.type === 'strings' ? 'credentials' : 'yes';
   const inheriting = ALL_OPTIONS.filter(({ inherits }) => inherits === current.key);
   const implied = ALL_OPTIONS.filter(({ key }) => key === IMPLIED_OPTIONS.get(option.key));
   const acting = [...(inheriting.length > 0 ? inheriting : [current]), ...implied];

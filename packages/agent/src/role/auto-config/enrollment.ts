@@ -39,14 +39,15 @@ export function createAutoConfigEnrollment(config: RuntimeConfig, lan: GossipPoo
   const { autoConfig, dataDir, nodeName } = config;
   if (autoConfig === undefined || dataDir === null || deps.fetched === undefined) return undefined;
   const settings = new RenewedSettings({ ...deps, ...deps.fetched, keyring: lan.keyring });
+  const current = () => deps.currentConfig().autoConfig ?? autoConfig;
   return {
     kind: 'auto-config',
     dnsSans: autoConfig.dnsSans,
     ipSans: autoConfig.ipSans,
-    servers: addressesOf(config, autoConfig),
+    servers: () => addressesOf(config, current()),
     store: new IdentityFile(dataDir, config, deps.logger),
     enroll: async (calls, address, { csr }, { signal }) => {
-      const reply = await calls.introduce(address, { ...(await introductionOf(config, autoConfig)), csr }, signal);
+      const reply = await calls.introduce(address, { ...(await introductionOf(config, current())), csr }, signal);
       if (reply.Certificate === undefined) throw new LictorError('rejected', 'the server has sent no certificate');
       settings.introduced(reply);
       return { index: reply.Certificate.IssuedCert.ModifyIndex, value: reply.Certificate };

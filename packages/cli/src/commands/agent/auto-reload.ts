@@ -1,23 +1,23 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock, Logger, Timer } from '@lictor/base';
+import { type Clock, errorCodeOf, type Logger, type Timer } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent/internal';
-import type { LoadRequest } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol/internal';
+import type { ConfigLoader } from './config-loader.ts';
 
 /** How often the files are compared with their last state. */
 const INTERVAL_MS = 1_000;
 
 /**
- * Implements `auto_reload_config`: reloads the agent when a configuration file changes, or a certificate or key that another program
- * renews.
+ * Implements `auto_reload_config`: reloads the agent when a configuration file changes, or a secret, certificate or key that another
+ * program renews.
  * @returns a function that stops watching the files
  */
-export function autoReload({ configPaths }: LoadRequest, agent: Agent, clock: Clock, logger: Logger): () => void {
+export function autoReload(loader: ConfigLoader, agent: Agent, clock: Clock, logger: Logger): () => void {
   const paths = (): readonly string[] => {
     const { http, grpc, internalRpcTls } = agent.config();
     const pairs = [http, grpc.tls, internalRpcTls].flatMap(({ certFile, keyFile }) => [certFile, keyFile]);
-    return [...configPaths, ...new Set(pairs.filter((file) => file !== ''))];
+    return [...loader.paths(), ...new Set(pairs.filter((file) => file !== ''))];
   };
   let known = describeFiles(paths());
   let timer: Timer;
@@ -36,19 +36,22 @@ export function autoReload({ configPaths }: LoadRequest, agent: Agent, clock: Cl
   return () => timer.cancel();
 }
 
-/** Describes files, and the files of folders, by name, inode, size and time. A file that was replaced by a rename has another inode. */
+/**
+ * Describes files, and the files of folders, by name, inode, size and time of change. A file that was replaced by a rename has another inode,
+ * and one whose permissions were mended has another time.
+ */
 function describeFiles(paths: readonly string[]): string {
   return paths.flatMap((path) => describePath(path)).join('\n');
 }
 
-function describePath(path: string): string[] {
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined) return [`${path} missing`];
-  if (!found.isDirectory()) return [`${path} ${found.ino} ${found.size} ${found.mtimeMs}`];
-  return readdirSync(path)
-    .sort()
-    .flatMap((name) => {
-      const file = statSync(join(path, name), { throwIfNoEntry: false });
-      return file === undefined || file.isDirectory() ? [] : [`${join(path, name)} ${file.ino} ${file.size} ${file.mtimeMs}`];
-    });
+function describePath(path: string, isInFolder = false): string[] {
+  try {
+    const found = statSync(path);
+    if (!found.isDirectory()) return [`${path} ${found.ino} ${found.size} ${found.ctimeMs}`];
+    const names = isInFolder ? [] : readdirSync(path).sort();
+    return names.flatMap((name) => describePath(join(path, name), true));
+  } catch (error) {
+    // One path that cannot be read must not hide the changes of the others.
+    return isInFolder ? [] : [`${path} ${errorCodeOf(error)}`];
+  }
 }

@@ -1,4 +1,4 @@
-import { agentEnvironment, createServiceNotifier, isGossipEncrypted, loadAgentConfig, startProcessAgent } from '@lictor/agent/internal';
+import { createServiceNotifier, isGossipEncrypted, startProcessAgent } from '@lictor/agent/internal';
 import { doneWithin } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { createLogHub } from '@lictor/client-agent/internal';
@@ -14,6 +14,7 @@ import { threadsFor } from '../../threads/threads.ts';
 import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
 import { formatBanner } from './banner.ts';
+import { ConfigLoader } from './config-loader.ts';
 import { createAgentFlags } from './flags.ts';
 import { nodeVersionProblem, tuneGarbageCollector } from './node-runtime.ts';
 import { ConfiguredWatches } from './watches.ts';
@@ -52,7 +53,8 @@ export const command: Subcommand = {
 };
 
 async function runAgent(request: LoadRequest, io: Io): Promise<number> {
-  const config = tryLoad(request, io);
+  const loader = new ConfigLoader(request);
+  const config = tryLoad(loader, io);
   if (config === undefined) return EXIT.failure;
   const logs = io.inheritsProcess ? createLogHub(config, systemClock) : logTo(io, config);
   const logger = logs.logger('agent');
@@ -74,7 +76,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
       config,
       logs,
       logger,
-      loadConfig: (fetched) => loadAgentConfig({ ...request, fetched }, agentEnvironment, config.nodeId),
+      loadConfig: (fetched) => loader.load(fetched, config.nodeId),
       onReload: (next) => {
         watches.apply(next);
         nodeProxy?.reload(next);
@@ -96,7 +98,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     nodeProxy?.start(running.agent);
     logger.info('Consul agent running!');
     watches.apply(config);
-    const stopAutoReload = config.autoReloadConfig ? autoReload(request, running.agent, systemClock, logger) : undefined;
+    const stopAutoReload = config.autoReloadConfig ? autoReload(loader, running.agent, systemClock, logger) : undefined;
     const exitCode = await awaitStop({ ...running, io, logger });
     logger.info('Requesting shutdown');
     stopAutoReload?.();
@@ -122,9 +124,9 @@ function logTo(io: Io, config: RuntimeConfig): LogHub {
 }
 
 /** Returns undefined for an invalid configuration, after it has printed the error with its place. */
-function tryLoad(request: LoadRequest, io: Io): RuntimeConfig | undefined {
+function tryLoad(loader: ConfigLoader, io: Io): RuntimeConfig | undefined {
   try {
-    return loadAgentConfig(request, agentEnvironment);
+    return loader.load();
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     fail(io, error.detail);

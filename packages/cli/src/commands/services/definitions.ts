@@ -10,12 +10,17 @@ const OPAQUE = new Set(['Config', 'Meta', 'Header', 'Weights', 'Locality', 'AI',
 const DURATIONS = new Set(['Interval', 'Timeout', 'TTL', 'DeregisterCriticalServiceAfter']);
 
 /** Reads the services in configuration files as the agent does. @throws InputError */
-export function servicesFromFiles(paths: readonly string[], io: Io): readonly ServiceDefinition[] {
+export function servicesFromFiles(paths: readonly string[], io: Io, environment = systemLoadEnvironment): readonly ServiceDefinition[] {
   // The defaults of -dev are valid without further options. Only the services are used.
-  const { services, warnings } = loadConfig({ ...NOTHING_REQUESTED, isDevMode: true, configPaths: paths }, systemLoadEnvironment);
+  const { services, warnings } = loadConfig({ ...NOTHING_REQUESTED, isDevMode: true, configPaths: paths }, environment);
   for (const warning of warnings) printError(io, warning);
   if (services.length === 0) printError(io, `Warning: there is no service in ${paths.join(', ')}`);
   return services;
+}
+
+/** Reads only the IDs and names, so the secrets of the services need not exist any more. @throws InputError */
+export function serviceNamesFromFiles(paths: readonly string[], io: Io): readonly Pick<ServiceDefinition, 'ID' | 'Name'>[] {
+  return servicesFromFiles(paths, io, { ...systemLoadEnvironment, onMachineProblem: () => undefined });
 }
 
 /** Converts a definition to the body of PUT /v1/agent/service/register, with the fields that are set. */

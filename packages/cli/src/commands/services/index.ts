@@ -66,7 +66,7 @@ Usage: {program} services deregister [options] [FILE...]
   run: async ({ flags, args, io, client }) => {
     if (args.length === 0 && flags.id === '') throw new CommandFailure('Service deregistration requires at least one argument or -id.');
     if (args.length > 0 && flags.id !== '') throw new CommandFailure('Service deregistration requires arguments or -id, not both.');
-    const services = args.length > 0 ? (await import('./definitions.ts')).servicesFromFiles(args, io) : [{ ID: flags.id, Name: '' }];
+    const services = args.length > 0 ? (await import('./definitions.ts')).serviceNamesFromFiles(args, io) : [{ ID: flags.id, Name: '' }];
     const { agent } = client();
     for (const { ID, Name } of services) {
       const id = ID || Name;
