@@ -20,6 +20,7 @@ export interface ServedParts {
   readonly gossip: Gossip | undefined;
   readonly logs: LogHub;
   readonly surveyAgents: ApiDeps['surveyAgents'];
+  readonly surveyProduction: ApiDeps['surveyProduction'];
 }
 
 export interface ListenerDeps extends CommonDeps {
@@ -72,7 +73,7 @@ async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger,
 }
 
 async function startHttp(
-  { agent, role, logs, surveyAgents }: ServedParts,
+  { agent, role, logs, surveyAgents, surveyProduction }: ServedParts,
   grpcPorts: GrpcPorts,
   { onStop, logger, ...deps }: ApiListenerDeps,
 ): Promise<void> {
@@ -85,6 +86,7 @@ async function startHttp(
     server: role.rpc,
     logs,
     surveyAgents,
+    surveyProduction,
     metricsView: deps.metrics,
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
     stats: () => collectStats(agent, role.stats()),

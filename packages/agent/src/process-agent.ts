@@ -6,6 +6,7 @@ import type { CaProviderFactory } from '@lictor/pki/internal';
 import { API_VERSION, LictorError } from '@lictor/protocol/internal';
 import { formatInterval, type LogHub } from '@lictor/telemetry';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
+import { startProductionSurveys } from './doctor/production.ts';
 import { startSurveys } from './doctor/survey.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
@@ -126,9 +127,12 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   };
   const surveys = startSurveys(agent, gossip?.pools.lan, surveyDeps);
   onStop(surveys.stop);
+  const productionSurveys = startProductionSurveys(() => agent.config(), gossip?.pools.lan, deps);
+  onStop(productionSurveys.stop);
 
   // 7. gRPC, HTTP and DNS.
-  await startListeners({ agent, role, gossip, logs, surveyAgents: surveys.survey }, { ...deps, onStop }, options.threads);
+  const served = { agent, role, gossip, logs, surveyAgents: surveys.survey, surveyProduction: productionSurveys.survey };
+  await startListeners(served, { ...deps, onStop }, options.threads);
 
   // 8. Joining, which goes on in the background.
   onStop(() => service?.stopping());

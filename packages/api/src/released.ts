@@ -10,7 +10,7 @@ import type { GrpcPorts } from './grpc/ports.ts';
 import type { ApiDeps as CompleteApiDeps } from './http/deps.ts';
 import * as http from './http/server.ts';
 
-type LaterDep = 'proxySnapshots' | 'proxyStreams' | 'surveyAgents' | 'traffic' | 'grpcPorts' | 'tls';
+type LaterDep = 'proxySnapshots' | 'proxyStreams' | 'surveyAgents' | 'surveyProduction' | 'traffic' | 'grpcPorts' | 'tls';
 
 /** Controls the agent's process. */
 export interface AgentLifecycle extends Omit<contracts.AgentLifecycle, 'ignoredKeys'> {
@@ -28,6 +28,8 @@ export interface ApiDeps extends Omit<CompleteApiDeps, LaterDep | 'config' | 'li
   readonly proxyStreams?: contracts.ProxyStreams | undefined;
   /** When absent, the doctor's checks of agents are incomplete. */
   readonly surveyAgents?: CompleteApiDeps['surveyAgents'] | undefined;
+  /** When absent, the doctor's check for production is incomplete. */
+  readonly surveyProduction?: CompleteApiDeps['surveyProduction'] | undefined;
   /** When absent, reports of traffic are refused. */
   readonly traffic?: contracts.TrafficMeters | undefined;
   /** When absent, the configured ports are shown. */
@@ -76,6 +78,7 @@ export function completeApiDeps(deps: ApiDeps): CompleteApiDeps {
     proxySnapshots: deps.proxySnapshots ?? { follow: noSnapshots },
     proxyStreams: deps.proxyStreams ?? new Set(),
     surveyAgents: () => deps.surveyAgents?.() ?? Promise.reject(new Error('this agent cannot ask the others')),
+    surveyProduction: () => deps.surveyProduction?.() ?? Promise.reject(new Error('this agent cannot ask the others')),
     traffic: deps.traffic ?? { meterOf: () => undefined },
     grpcPorts: deps.grpcPorts ?? deps.config().ports,
     tls: deps.tls ?? new AgentTlsStore(loadAgentTls(deps.config(), deps.clock.now())),

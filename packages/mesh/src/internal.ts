@@ -35,7 +35,8 @@ export { compileRouteMatch, headerValuesOf, spellRoutePath } from './discovery-c
 export type { ChainInput } from './discovery-chain/resolvers.ts';
 export { DEFAULT_CONNECT_TIMEOUT_MS, wantsGateway } from './discovery-chain/targets.ts';
 export { diagnose } from './doctor/diagnose.ts';
-export { CheckRun, shellWord } from './doctor/check-run.ts';
+export { CheckRun, countOf, listOf, shellWord } from './doctor/check-run.ts';
+export { isVoter } from './doctor/checks/quorum.ts';
 export { type Fact, factOf, type Facts, memberFactOf, readAuthorities } from './doctor/facts.ts';
 export { KUBERNETES_PROBLEMS, KUBERNETES_RECORDS, withKubernetesRemedies } from './doctor/kubernetes.ts';
 export { apiGatewayConfig, READABLE_BY_GATEWAY } from './edge/api-gateway.ts';

@@ -33,6 +33,8 @@ export async function expectDoctorCopesWith(program: string): Promise<void> {
   const { checks } = await doctor.until((each) => each.has('versions', mixed) && each.with('passed').join() === 'quorum,gossip');
   expect(checks.get('disks')?.Unchecked).toEqual(['agents of an earlier version report nothing about themselves: old']);
   expect(checks.get('upstreams')?.Unchecked).toEqual([expect.stringContaining('runs an earlier version')]);
+  const isNamed = (reason: string): boolean => reason.endsWith('report nothing about themselves: old');
+  await doctor.until((each) => each.get('production')?.Unchecked.some(isNamed) === true, '-production');
 
   const direct = await new Doctor(`127.0.0.1:${http}`).until((each) => each.with('passed').join() === 'quorum');
   expect([direct.exitCode, direct.checks.get('certificates')?.Unchecked]).toEqual([3, [expect.stringContaining('ask a newer one')]]);

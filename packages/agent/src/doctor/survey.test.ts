@@ -1,9 +1,13 @@
 import { seededRandom, silentLogger } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
+import { PRODUCTION_RULES } from '@lictor/config/internal';
+import { loadTexts } from '@lictor/config/internal/testing';
 import type { QueryRequest, ReceivedQuery } from '@lictor/gossip';
 import type { Member } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { answerSurveys, MAX_ASKED_AGAIN, type SurveyPool, surveyPool } from './survey.ts';
+import { startProductionSurveys } from './production.ts';
+import { MAX_ASKED_AGAIN, type SurveyPool } from './query.ts';
+import { answerSurveys, surveyPool } from './survey.ts';
 import type { Readings } from './vitals.ts';
 
 const READINGS: Readings = {
@@ -75,5 +79,28 @@ describe('a survey', () => {
     expect(answers.length).toBeOneOf(Array.from({ length: 41 }, (_, at) => 30 + at));
     await clock.advance(500);
     expect(answers.map(({ nowMs, heldMs }) => nowMs - heldMs - askedMs <= 1)).toEqual(Array(100).fill(true));
+  });
+});
+
+describe('a survey of the rules for production', () => {
+  const KEY = `encrypt = "${Buffer.alloc(32).toString('base64')}"`;
+  const BROKEN: unknown = expect.arrayContaining(['dev-mode']);
+
+  it.each([
+    ['names the broken rules in encrypted gossip', KEY, BROKEN],
+    ['withholds them without a key', '', null],
+    ['withholds them if plain queries are accepted', `${KEY} encrypt_verify_incoming = false`, null],
+    ['withholds them if answers are sent plain', `${KEY} encrypt_verify_outgoing = false`, null],
+  ])('%s, and always covers the asking agent', async (_title, hcl, brokenRules) => {
+    const { pool, requests, listeners } = scriptedPool(['host1', 'old'], (name) => name === 'old' || '{"brokenRules":null}');
+    const deps = { clock: new FakeClock(), random: seededRandom(1), logger: silentLogger };
+    const { survey } = startProductionSurveys(() => loadTexts({ '/agent.hcl': hcl }), pool, deps);
+    expect(await survey()).toMatchObject({ answers: [{ node: 'host1', brokenRules: BROKEN }], earlier: ['old'] });
+    const sent = await new Promise<Uint8Array>((respond) => listeners[0]?.({ ...requests[0]!, from: 'other', respond }));
+    expect(JSON.parse(Buffer.from(sent).toString())).toEqual({ brokenRules });
+  });
+
+  it('leaves a quarter of the 1,024 bytes of an answer for the header and the name of the node', () => {
+    expect(JSON.stringify({ brokenRules: PRODUCTION_RULES.map(({ name }) => name) }).length).toBeLessThan(768);
   });
 });

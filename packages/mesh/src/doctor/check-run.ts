@@ -5,7 +5,6 @@ import {
   type Excerpt,
   formatDuration,
   MAX_FINDINGS,
-  type SurveyAnswer,
 } from '@lictor/protocol/internal';
 import type { Fact, Facts } from './facts.ts';
 
@@ -44,7 +43,10 @@ export class CheckRun {
   }
 
   /** Returns the answers of the agents, and notes which of the `relevant` ones have given none. */
-  readAnswers(fact: Fact<AgentSurvey>, isRelevant: (node: string) => boolean = () => true): readonly SurveyAnswer[] {
+  readAnswers<Answer extends { readonly node: string }>(
+    fact: Fact<AgentSurvey<Answer>>,
+    isRelevant: (node: string) => boolean = () => true,
+  ): readonly Answer[] {
     const survey = this.read(fact);
     if (survey === undefined) return [];
     const [earlier, unanswered] = [survey.earlier.filter(isRelevant), [...survey.silent, ...survey.unknown].filter(isRelevant)];

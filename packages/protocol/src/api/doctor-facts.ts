@@ -117,9 +117,9 @@ export interface SurveyAnswer {
   readonly maxOffsetMs: number;
 }
 
-/** The outcome of asking all living members of the gossip pool for their vitals. Each is in exactly one list. */
-export interface AgentSurvey {
-  readonly answers: readonly SurveyAnswer[];
+/** The outcome of asking all living members of the gossip pool about themselves. Each is in exactly one list. */
+export interface AgentSurvey<Answer = SurveyAnswer> {
+  readonly answers: readonly Answer[];
   /** The members that have acknowledged the query and not answered it, as those of earlier versions do. */
   readonly earlier: readonly string[];
   /** The members from which nothing came back, although they were asked twice. */
@@ -127,3 +127,6 @@ export interface AgentSurvey {
   /** The members that have not answered, and were too many to be asked again. */
   readonly unknown: readonly string[];
 }
+
+/** The names of the rules for production that each agent breaks. They are null for an agent that does not entrust them to its gossip. */
+export type ProductionSurvey = AgentSurvey<{ readonly node: string; readonly brokenRules: readonly string[] | null }>;

@@ -24,7 +24,7 @@ export interface DoctorCheck {
 export interface DoctorFinding {
   /** `critical` breaks the cluster or its traffic now, `warning` needs attention, and `info` may be intended. */
   readonly Severity: 'critical' | 'warning' | 'info';
-  /** The node, service or config entry concerned, or `cluster`. */
+  /** The node, service, config entry or rule for production concerned, or `cluster`. */
   readonly Subject: string;
   readonly Problem: string;
   readonly Remedy: string;

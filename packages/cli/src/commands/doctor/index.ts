@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { escapeUnprintable, printable } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
+import { PRODUCTION_RULES } from '@lictor/config/internal';
 import {
   diagnose,
   CheckRun,
@@ -15,7 +16,7 @@ import { parseCertificate } from '@lictor/pki/internal';
 import { decode, type DoctorCheck, type DoctorFinding, type DoctorReport, schema } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
-import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
+import { booleanFlag, formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
 
 /** The severities that fail the command, by the value of -fail-on. */
@@ -42,7 +43,7 @@ Usage: {program} doctor [options]
   Checks the agent's datacenter: quorum, gossip, clocks, disks, memory,
   versions, certificates, sync, sidecars, upstreams, entries and snapshots.
   On Kubernetes it also checks pods, resources and routes. Each finding comes
-  with its remedy. The command changes nothing.
+  with its remedy. The command changes nothing. See docs/reference/doctor.md.
 
   The exit code is 2 for a finding of the severity in -fail-on or a higher one,
   else 3 if a check could not be completed, and else 0. It is 1 if the agent
@@ -55,30 +56,51 @@ Usage: {program} doctor [options]
       'warning',
       'severity',
     ),
-    skip: listFlag('Leave this check out of the output and the exit code. May be given several times.', 'check'),
+    production: booleanFlag('Also name the insecure or fragile settings of all agents. See docs/production.md.'),
+    skip: listFlag(
+      'Leave this check, or this rule of -production, out of the output and the exit code. May be given several times.',
+      'check',
+    ),
   },
   run: async ({ flags, args, io, client }) => {
     const failing = FAILING.get(flags['fail-on']);
     limitArguments(args, 0);
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);
     if (failing === undefined) throw new CommandFailure(`Unknown severity: ${flags['fail-on']}. Use info, warning or critical.`);
-    const report = without(flags.skip, await withErrorPrefix('Error checking the cluster', () => fetchReport(client())));
+    const rules = flags.production ? PRODUCTION_RULES.map(({ name }) => name) : [];
+    const fetched = await withErrorPrefix('Error checking the cluster', () =>
+      flags.production ? fetchProductionReport(client(), flags.skip) : fetchReport(client()),
+    );
+    const report = without(flags.skip, fetched, rules);
     print(io, flags.format === 'json' ? escapeUnprintable(JSON.stringify(report, undefined, '    ')) : renderReport(report));
     return exitCodeOf(report.Checks, failing);
   },
 });
 
-async function fetchReport(client: LictorClient): Promise<DoctorReport> {
+/** An earlier agent ignores the parameters, and its report must not pass for one that has the check. */
+async function fetchProductionReport(client: LictorClient, skip: readonly string[]): Promise<DoctorReport> {
+  const report = await fetchReport(client, { production: 'true', skip });
+  if (report.Checks.some(({ ID }) => ID === 'production')) return report;
+  const checkRun = new CheckRun();
+  checkRun.leaveUnchecked(UNAVAILABLE.missing);
+  return { ...report, Checks: [...report.Checks, checkRun.conclude('production', '')] };
+}
+
+async function fetchReport(
+  client: LictorClient,
+  parameters: Readonly<Record<string, string | readonly string[]>> = {},
+): Promise<DoctorReport> {
   try {
-    return await withKubernetesChecks(await client.agent.doctor(), client);
+    const { value } = await client.http.query<DoctorReport>('/v1/agent/lictor/doctor', { parameters });
+    return await withKubernetesChecks(value, client);
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return diagnoseOlderAgent(client);
     throw error;
   }
 }
 
-function without(skipped: readonly string[], report: DoctorReport): DoctorReport {
-  const known = report.Checks.map(({ ID }) => ID);
+function without(skipped: readonly string[], report: DoctorReport, rules: readonly string[]): DoctorReport {
+  const known = [...report.Checks.map(({ ID }) => ID), ...rules];
   const unknown = skipped.find((id) => !known.includes(id) && !Object.hasOwn(KUBERNETES_PROBLEMS.checks, id));
   if (unknown !== undefined) throw new CommandFailure(`Unknown check: ${unknown}. The checks are ${known.join(', ')}.`);
   return { ...report, Checks: report.Checks.filter(({ ID }) => !skipped.includes(ID)) };

@@ -84,7 +84,7 @@ function describeGossip({ members }: Facts): string {
   return ` Gossip sees ${servers.filter(({ status }) => status === 'alive').length} of ${countOf(servers.length, 'server')} alive.`;
 }
 
-function isVoter({ Status }: ServerFact): boolean {
+export function isVoter({ Status }: ServerFact): boolean {
   return Status === 'leader' || Status === 'voter';
 }
 

@@ -8,6 +8,7 @@ import {
   factOf,
   type Facts,
   isTokenNotFound,
+  isVoter,
   memberFactOf,
   readAuthorities,
   requireAccess,
@@ -29,6 +30,7 @@ import { type Reply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
+import { checkProduction, type ProductionFacts } from './doctor-production.ts';
 
 /** It is longer than the default `rpc_hold_timeout`, so that a call usually ends with its own, more telling error. */
 const CALL_TIMEOUT_MS = 10_000;
@@ -36,6 +38,10 @@ const CALL_TIMEOUT_MS = 10_000;
 const CHECK_CLUSTER: openApi.Operation = {
   id: 'checkCluster',
   summary: "Check the agent's datacenter",
+  parameters: [
+    openApi.query('production', 'Add the check for production.', openApi.TRUE),
+    openApi.query('skip', 'The rules for production to leave out.', openApi.listOf(openApi.text)),
+  ],
   answer: openApi.named('DoctorReport'),
 };
 
@@ -45,18 +51,24 @@ export const agentDoctorRoutes = [
 ] as const satisfies readonly Route[];
 
 async function doctor(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
-  return valueReply(request, diagnose(await gatherFacts(request, deps)));
+  const reads = new ServerReads(await factOf(callOnce('Status.Leader', {}, 'stale', request, deps)), request, deps);
+  const permissions = resolvePermissions(reads, request, deps);
+  const [facts, settings] = await Promise.all([
+    gatherFacts(reads, permissions, request, deps),
+    request.query.has('production') ? gatherSettings(reads, permissions, deps) : undefined,
+  ]);
+  const report = diagnose(facts);
+  if (settings === undefined) return valueReply(request, report);
+  const production = checkProduction({ ...settings, members: facts.members }, request.query.all('skip'));
+  return valueReply(request, { ...report, Checks: [...report.Checks, production] });
 }
 
 /**
  * Gathers what the request's token may know about this datacenter. A fact that cannot be had comes with the reason.
  * @throws LictorError `permission-denied` for a token that does not exist
  */
-async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
+async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>, request: ApiRequest, deps: ApiDeps): Promise<Facts> {
   const { datacenter, nodeName: node } = request.config;
-  const leader = await factOf(callOnce('Status.Leader', {}, 'stale', request, deps));
-  const reads = new ServerReads(leader, request, deps);
-  const permissions = resolvePermissions(reads, request, deps);
   const readMembers = async () => {
     requireAccessBelow(await permissions, 'node', '', 'read');
     return deps.membership.members(false).map(memberFactOf);
@@ -82,7 +94,7 @@ async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
     datacenter,
     node,
     nowMs,
-    leader,
+    leader: reads.leader,
     servers,
     members,
     survey,
@@ -92,6 +104,29 @@ async function gatherFacts(request: ApiRequest, deps: ApiDeps): Promise<Facts> {
     unusedEntries,
     schedule,
   };
+}
+
+/** Gathers the facts of the check for production. The settings of agents need agent:read, as they do at /v1/agent/self. */
+async function gatherSettings(
+  reads: ServerReads,
+  permissions: Promise<Authorizer>,
+  deps: ApiDeps,
+): Promise<Omit<ProductionFacts, 'members'>> {
+  const readSurvey = async () => {
+    requireAccess(await permissions, 'operator', '', 'read');
+    requireAccessBelow(await permissions, 'node', '', 'read');
+    requireAccessBelow(await permissions, 'agent', '', 'read');
+    return deps.surveyProduction();
+  };
+  const readCluster = async () => {
+    const [{ Servers }, autopilot] = await Promise.all([
+      reads.read('Operator.AutopilotState', {}),
+      reads.read('Operator.AutopilotGetConfiguration', {}),
+    ]);
+    return { ...autopilot, voters: Object.values(Servers).filter(isVoter).length };
+  };
+  const [survey, cluster] = await Promise.all([factOf(readSurvey()), factOf(readCluster())]);
+  return { survey, cluster };
 }
 
 /** The agent resolves a new token only through the leader, so without one it asks any server. */
@@ -130,12 +165,14 @@ function isDenial(error: unknown): boolean {
 
 /** Reads from the leader, or else from any server: old facts help more than none when the cluster is broken. */
 class ServerReads {
+  readonly leader: Fact<string>;
   readonly hasLeader: boolean;
   readonly #hasServer: boolean;
   readonly #request: ApiRequest;
   readonly #deps: ApiDeps;
 
   constructor(leader: Fact<string>, request: ApiRequest, deps: ApiDeps) {
+    this.leader = leader;
     this.#hasServer = 'value' in leader;
     this.hasLeader = 'value' in leader && leader.value !== '';
     this.#request = request;
