@@ -55,7 +55,7 @@ describe('docs/reference/cli.md', () => {
         'namespace',
         'partition',
       ]);
-      const own = (command?.flagNames ?? []).filter((flag) => name === 'dataplane' || !shared.has(flag));
+      const own = (command?.flagNames ?? []).filter((flag) => !command?.flagNames?.includes('http-addr') || !shared.has(flag));
       if (section.includes('config.md')) continue;
       const mentioned = [...section.matchAll(/^\| `-([a-z0-9-]+)/gm)].map((match) => match[1] ?? '');
       const expected = mentioned.filter(

@@ -34,7 +34,7 @@ function formatFlag(name: string, flags: Flags): string {
 }
 
 /** Wraps a text at blanks. A word that is longer than a line is not divided. */
-function wrap(text: string, width: number): string[] {
+export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(/\s+/)) {

@@ -28,6 +28,8 @@ Usage: {program} connect expose [options]
   call it. The config entry and the listener are created when they are missing.
 
       $ {program} connect expose -ingress-gateway edge -service web -port 8080 -protocol http
+
+  See docs/reference/edge-gateways.md.
 `,
   flags: {
     'ingress-gateway': stringFlag('Expose the service through the gateway with this name. Required.', '', 'name'),

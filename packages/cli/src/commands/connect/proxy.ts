@@ -39,6 +39,8 @@ Usage: {program} connect proxy [options]
   A gateway, which is registered first:
 
       $ {program} connect proxy -gateway api -register -service edge
+
+  See docs/reference/proxy.md, and for -all docs/reference/node-proxy.md.
 `,
   handlesSignals: true,
   outlives: 'its terminal',

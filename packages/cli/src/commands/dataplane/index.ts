@@ -22,6 +22,8 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
 
       $ {program} dataplane -addresses servers.internal -grpc-port 8503 \\
           -ca-certs ca.pem -proxy-node-name pods -proxy-id web-1-proxy
+
+  See docs/reference/dataplane.md.
 `,
   handlesSignals: true,
   outlives: 'any reader',

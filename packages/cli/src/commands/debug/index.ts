@@ -29,6 +29,8 @@ Usage: {program} debug [options]
   With ACLs the token needs agent:read and operator:read. What the agent refuses
   is reported and left out. Tokens and keys are hidden, but the archive has the
   names and addresses of nodes and services: read it before you pass it on.
+
+  See docs/reference/diagnosis.md.
 `,
   handlesSignals: true,
   flags: {

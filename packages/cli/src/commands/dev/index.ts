@@ -13,6 +13,8 @@ Usage: {program} dev [options]
 
       $ {program} dev
       $ {program} dev -demo
+
+  NO_COLOR turns the colors of the log off. See docs/guides/dev.md.
 `,
   handlesSignals: true,
   flags: {

@@ -24,6 +24,8 @@ Usage: {program} exec [options] [- | COMMAND...]
 
       $ {program} exec -service=web uptime
       $ {program} exec -node='^db-' - < vacuum.sh
+
+  See docs/reference/exec.md.
 `,
   handlesSignals: true,
   flags: {

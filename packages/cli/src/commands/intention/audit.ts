@@ -20,6 +20,8 @@ Usage: {program} intention audit [options] -on|-off [SRC] DST
       $ {program} intention audit -on '*'
       $ {program} intention audit -on db
       $ {program} intention audit -off web db
+
+  See docs/reference/audit-mode.md.
 `,
   flags: {
     ...serverFlags,

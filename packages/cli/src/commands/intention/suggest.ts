@@ -41,6 +41,8 @@ Usage: {program} intention suggest [options]
       $ {program} intention suggest -default-deny
       $ {program} intention suggest -destination db -format hcl
       $ {program} intention suggest -apply
+
+  See docs/reference/audit-mode.md.
 `,
   flags: {
     ...serverFlags,

@@ -87,6 +87,8 @@ Usage: {program} kubernetes cleanup -settings FILE [options]
   Stops the controller, removes its finalizers, and deletes the Secrets, the
   gateways and the other objects that the release has created. The volumes of
   the servers stay. The Helm chart runs this command before an uninstall.
+
+  See deploy/helm/lictor/README.md.
 `,
   flags: { ...releaseFlags, force: booleanFlag('Clean up even when Helm is not uninstalling the release.') },
   run: ({ flags, io }) =>

@@ -23,6 +23,8 @@ Usage: {program} kubernetes doctor [options] [-- OPTIONS OF DOCTOR]
 
   Runs "{program} doctor" against the servers of the Helm release, with nothing
   but a kubeconfig.
+
+  See docs/reference/doctor.md.
 `,
   flags: remoteFlags,
   run: async ({ flags, args, io }) => {
@@ -42,6 +44,8 @@ Usage: {program} kubernetes explain [options] CALLER SERVICE[:PORT]
 
       $ {program} kubernetes explain shop/client web
       $ {program} kubernetes explain shop/client billing/api:9090
+
+  See docs/guides/troubleshooting.md.
 `,
   flags: remoteFlags,
   run: async ({ flags, args, io }) => {

@@ -20,7 +20,11 @@ const loginFlags = {
   'bearer-token-file': stringFlag('Read the credential to present from this file.', '', 'path'),
   'token-sink-file': stringFlag("Write the new token's secret to this file, which only you can read. Required.", '', 'path'),
   meta: mapFlag("Add this to the token's description. May be repeated."),
-  'oidc-callback-listen-addr': stringFlag("Wait for the provider's answer at this address.", 'localhost:8550', 'address'),
+  'oidc-callback-listen-addr': stringFlag(
+    "Wait for the provider's answer at this address. Default: localhost:8550.",
+    'localhost:8550',
+    'address',
+  ),
   'oidc-no-browser': booleanFlag("Print the provider's URL without starting a browser."),
   ...awsFlags,
   ...clientFlags,
@@ -39,6 +43,9 @@ Usage: {program} login [options]
       $ {program} login -method=pods -bearer-token-file=jwt -token-sink-file=token
       $ {program} login -method=aws -aws-auto-bearer-token -token-sink-file=token
       $ {program} login -method=staff -type=oidc -token-sink-file=token
+
+  Tokens in flags and in the environment are ignored. See
+  docs/reference/auth-methods.md.
 `,
   flags: loginFlags,
   run: async ({ flags, args, io }) => {

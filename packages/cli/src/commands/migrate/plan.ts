@@ -19,6 +19,9 @@ Usage: {program} migrate plan -consul-http-addr ADDRESS [options] [PATH...]
   exits with 2 if something blocks the move.
 
       $ {program} migrate plan -consul-http-addr 10.0.0.1:8500 server.d client.d
+
+  The JSON has CanMove, and Findings with Verdict (blocks, differs or carries),
+  Subject, Fact and Remedy. See docs/guides/migration.md.
 `,
   flags: { ...consulFlags, format: stringFlag("Print the report as 'pretty' or 'json'.", 'pretty', 'format') },
   run: async ({ flags, args, io }) => {

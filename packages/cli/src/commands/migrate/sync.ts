@@ -16,6 +16,8 @@ Usage: {program} migrate sync -consul-http-addr ADDRESS [options]
   where it was when it is started again.
 
       $ {program} migrate sync -consul-http-addr 10.0.0.1:8500 -snapshot-index 4711
+
+  See docs/guides/migration.md.
 `,
   flags: {
     ...consulFlags,

@@ -19,6 +19,14 @@ Usage: {program} proxy run [options] -- PROGRAM [args]
       $ {program} proxy run -sidecar-for web -- node app.js
 
       $ {program} proxy run -service migration -upstream db:5432 -- ./migrate.sh
+
+  The program gets the standard input and output, and the environment. A third
+  SIGINT or SIGTERM kills it and the sidecar at once. In a terminal the program
+  gets Ctrl-C twice, as under npm.
+
+  If a signal ends the program, the exit status is 128 plus its number. It is
+  127 when the program could not be started, and 1 when the sidecar failed or
+  was stopped before it was ready.
 `,
   handlesSignals: true,
   handlesHangup: true,

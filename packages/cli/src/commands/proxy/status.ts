@@ -20,14 +20,17 @@ Usage: {program} proxy status [options] [PROXY_ID | SERVICE]
       $ {program} proxy status web
 
   With -admin-addr it asks a built-in sidecar on this machine for its identity,
-  its upstreams and its callers without TLS. A node proxy lists its proxies, or
-  shows the one whose ID is given.
+  protocol and key exchange groups, the time since its configuration changed,
+  the targets of its upstreams, and its callers without TLS. A node proxy lists
+  its proxies, or shows the one whose ID is given.
 
       $ {program} connect proxy -sidecar-for web -admin-addr :19000 &
       $ {program} proxy status -admin-addr :19000
 
   The exit status is 0 when all proxies shown are current or ready, 2 when one is
   not, and 1 when there is no answer.
+
+  See docs/reference/xds.md.
 `,
   flags: {
     'admin-addr': stringFlag('Ask the sidecar whose admin endpoint is at this host:port.', '', 'address'),

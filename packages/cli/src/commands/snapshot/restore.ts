@@ -27,6 +27,8 @@ Usage: {program} snapshot restore [options] FILE
 
       $ {program} snapshot restore -plan backup.snap
       $ {program} snapshot restore backup.snap
+
+  See docs/reference/consul-snapshots.md.
 `,
   flags: {
     ...serverFlags,

@@ -20,6 +20,8 @@ Usage: {program} tap [options] [SOURCE] DESTINATION
 
       $ {program} tap web api
       $ {program} tap -status=5xx -path=/orders -count=10 api
+
+  Notes about the tap itself go to standard error. See docs/reference/tap.md.
 `,
   handlesSignals: true,
   flags: {

@@ -60,6 +60,9 @@ Usage: {program} tls ca create [options]
 
       $ {program} tls ca create
       $ {program} tls ca create -name-constraint -domain example.com
+
+  The files are <domain>-agent-ca.pem and <domain>-agent-ca-key.pem (mode 0600).
+  Links are not followed.
 `,
   flags: {
     'additional-name-constraint': listFlag(
@@ -105,6 +108,10 @@ Usage: {program} tls cert create [options]
 
       $ {program} tls cert create -server -dc dc1
       $ {program} tls cert create -client
+
+  The files have names such as dc1-server-consul-0.pem and
+  dc1-server-consul-0-key.pem (mode 0600). The certificate of a server contains
+  the name server.<dc>.<domain>, which verify_server_hostname requires.
 `,
   flags: {
     'additional-dnsname': listFlag('Add this DNS name to the certificate, besides localhost. May be given more than once.'),

@@ -42,6 +42,8 @@ Usage: {program} top [options]
       $ {program} top -service=web -window=15m
 
   Without a terminal it prints the table once.
+
+  See docs/reference/diagnosis.md.
 `,
   handlesSignals: true,
   flags: {

@@ -84,6 +84,8 @@ Usage: {program} troubleshoot proxy [options]
 
       $ {program} troubleshoot proxy -upstream-envoy-id db
       $ {program} troubleshoot proxy -upstream-ip 240.0.0.1
+
+  See docs/reference/diagnosis.md.
 `,
   flags: {
     ...adminProxyFlags,

@@ -22,7 +22,7 @@ Usage: {program} troubleshoot ports [options]
 `,
   flags: {
     host: stringFlag('Connect to this machine. Default: the host in CONSUL_HTTP_ADDR.'),
-    ports: stringFlag(`Try these ports, separated by commas. Default: ${DEFAULT_PORTS}.`),
+    ports: stringFlag(`Try these ports, separated by commas, at most ${MAX_PORTS}. Default: ${DEFAULT_PORTS}.`),
   },
   run: async ({ flags, io }) => {
     const host = hostOf(flags.host || (io.env.CONSUL_HTTP_ADDR ?? ''));

@@ -27,6 +27,8 @@ Usage: {program} connect envoy [options] [-- ENVOY OPTIONS]
       $ {program} connect envoy -gateway mesh -register -address 10.0.0.7:8443
 
       $ {program} connect envoy -sidecar-for web -bootstrap > bootstrap.json
+
+  See docs/reference/envoy-bootstrap.md.
 `,
   flags: envoyFlags,
   run: async ({ flags: given, args, io, client }) => {

@@ -49,6 +49,8 @@ Usage: {program} connect redirect-traffic [options]
       $ {program} connect redirect-traffic -proxy-uid 1234 -proxy-id web-sidecar-proxy
 
       $ {program} connect redirect-traffic -proxy-uid 1234 -proxy-inbound-port 20000
+
+  See docs/reference/transparent-proxy.md.
 `,
   flags: redirectFlags,
   // In a pod this is process 1, which a signal without a handler does not end.
