@@ -1,5 +1,5 @@
-import { isObject } from '@lictor/base';
 import { InputError } from '@lictor/protocol/internal';
+import { ConfigFileError } from './source/file-error.ts';
 import type { ConfigFormat, ConfigText } from './source/index.ts';
 
 /** The file system for loading configuration. Errors contain the cause alone (`no such file or directory`). */
@@ -10,12 +10,6 @@ export interface ConfigFiles {
   list(path: string): readonly string[];
   /** Reads a text in any common encoding. @throws ConfigFileError, InputError */
   read(path: string): string;
-}
-
-export class ConfigFileError extends Error {
-  override readonly name = 'ConfigFileError';
-  /** The system's code, such as `ENOENT`. */
-  readonly code = isObject(this.cause) ? this.cause['code'] : undefined;
 }
 
 export interface FoundFiles {

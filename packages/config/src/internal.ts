@@ -11,7 +11,7 @@ export * from './built-config.ts';
 export { acceptingReleasedConfig, completeConfig, overlay, RELEASED_OPTIONS, RELEASED_OPTIONS_BY_FLAG } from './released.ts';
 export type { ReleasedOption, RuntimeConfig as ReleasedConfig } from './released.ts';
 export type { RuntimeConfig } from './runtime-config.ts';
-export { remedyForStoredOption } from './secrets/rotation.ts';
+export { remedyForStoredOption } from './rotation.ts';
 export { expandTemplate } from './sockaddr/functions.ts';
 export { FETCHABLE_KEYS, type FetchedLayer } from './source/fetched.ts';
 export { listSystemInterfaces } from './system-interfaces.ts';

@@ -4,8 +4,8 @@ import { type BuildEnvironment, buildRuntime } from './build/runtime.ts';
 import { validateRuntime } from './build/validate.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
-import { resolveCaConfig } from './secrets/ca-config.ts';
-import { SecretReader, type SecretSources } from './secrets/reader.ts';
+import { resolveCaConfig } from './build/ca-secrets.ts';
+import { SecretReader, type SecretSources } from './source/secret-reader.ts';
 import { type FetchedLayer, readFetchedLayer, withoutOverrides } from './source/fetched.ts';
 import {
   type ConfigText,

@@ -3,7 +3,7 @@ import type { TlsFiles } from '@lictor/pki/tls';
 import type { OptionSources } from './built-config.ts';
 import { ALL_OPTIONS, type Option } from './options/index.ts';
 import { fieldOf, type RuntimeConfig, withValueAt } from './runtime-config.ts';
-import { findRotations } from './secrets/rotation.ts';
+import { findRotations } from './rotation.ts';
 import { IMPLIED_OPTIONS } from './source/index.ts';
 
 const OPTIONS: readonly Option[] = ALL_OPTIONS;

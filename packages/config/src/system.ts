@@ -3,9 +3,9 @@ import { hostname } from 'node:os';
 import { errorCodeOf } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
 import { decodeInputText, InputError } from '@lictor/protocol/internal';
-import { ConfigFileError } from './files.ts';
+import { ConfigFileError } from './source/file-error.ts';
 import type { LoadEnvironment } from './load.ts';
-import { MAX_SECRET_BYTES, type SecretSources } from './secrets/reader.ts';
+import { MAX_SECRET_BYTES, type SecretSources } from './source/secret-reader.ts';
 import { listSystemInterfaces } from './system-interfaces.ts';
 import { checkAgentTls, type TlsConfig } from './tls/load.ts';
 

@@ -3,7 +3,7 @@ import { BUILTIN_PROVIDER, type CaPlugin, parseBuiltinCaConfig, parseVaultCaConf
 import { caConfigurationRequest, caLifetimes, decode, DecodeError, InputError, type InputPlace, schema } from '@lictor/protocol/internal';
 import type { BuiltConfig, ServerSettings } from '../built-config.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { hasPlaceholder } from '../secrets/references.ts';
+import { hasPlaceholder } from '../source/references.ts';
 import type { Origins } from '../source/origins.ts';
 import type { RawReader } from '../source/raw.ts';
 

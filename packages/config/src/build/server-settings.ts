@@ -10,7 +10,7 @@ import {
   type RequestLimits,
 } from '@lictor/protocol/internal';
 import type { BuiltConfig, FirstReleaseSettings, ServerSettings } from '../built-config.ts';
-import { hasPlaceholder } from '../secrets/references.ts';
+import { hasPlaceholder } from '../source/references.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { enforcedDefaultPolicy } from './acl.ts';
 import { buildAutoConfigAuthorization } from './auto-config.ts';

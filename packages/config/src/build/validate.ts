@@ -1,7 +1,8 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { joinHostPort, parseHostPort } from '@lictor/base';
 import { formatDuration, InputError } from '@lictor/protocol/internal';
-import { ConfigFileError, type ConfigFiles } from '../files.ts';
+import type { ConfigFiles } from '../files.ts';
+import { ConfigFileError } from '../source/file-error.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
 import type { Origins, RawReader } from '../source/index.ts';
 import { enforcedDefaultPolicy, validateAcl } from './acl.ts';

@@ -10,8 +10,8 @@ import {
 } from '@lictor/protocol/internal';
 import { ALL_OPTIONS, inertWarning, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
 import { CA_CONFIG } from '../options/services.ts';
-import { SecretReader } from '../secrets/reader.ts';
-import { resolveReferences } from '../secrets/references.ts';
+import { SecretReader } from './secret-reader.ts';
+import { resolveReferences } from './references.ts';
 import { decodeOption } from './decode-option.ts';
 import { IMPLIED_OPTIONS } from './old-names.ts';
 import { explainForeignText, explainUnknownKey } from './explain-key.ts';

@@ -1,4 +1,5 @@
-import { ConfigFileError, type ConfigFiles } from '../files.ts';
+import type { ConfigFiles } from '../files.ts';
+import { ConfigFileError } from '../source/file-error.ts';
 import { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from '../load.ts';
 import { completeConfig, type RuntimeConfig as ReleasedConfig } from '../released.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';

@@ -1,5 +1,5 @@
 import { ALL_OPTIONS, type Option, OPTIONS_BY_KEY } from '../options/index.ts';
-import { ROTATIONS } from '../secrets/rotation.ts';
+import { ROTATIONS } from '../rotation.ts';
 import { IMPLIED_OPTIONS } from '../source/index.ts';
 
 /** Formats an option as a row of the table in docs/reference/config.md. */

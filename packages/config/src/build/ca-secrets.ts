@@ -1,8 +1,8 @@
 import { BUILTIN_PROVIDER, VAULT_PROVIDER } from '@lictor/pki/internal';
-import { findPluginSecretKeys } from '../build/connect-ca.ts';
+import { findPluginSecretKeys } from './connect-ca.ts';
 import { CA_CONFIG } from '../options/services.ts';
 import { type Origins, type RawConfig, RawReader } from '../source/index.ts';
-import { type ResolveContext, resolveReferences } from './references.ts';
+import { type ResolveContext, resolveReferences } from '../source/references.ts';
 
 /**
  * Resolves the references in `connect.ca_config`. This follows the merging of all sources, because the provider decides which keys are

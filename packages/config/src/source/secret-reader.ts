@@ -1,7 +1,7 @@
 import { dirname, isAbsolute, normalize } from 'node:path';
 import { hideInText } from '@lictor/base';
 import { InputError, type InputPlace } from '@lictor/protocol/internal';
-import { ConfigFileError } from '../files.ts';
+import { ConfigFileError } from './file-error.ts';
 
 export const REFERENCE_KINDS = ['file', 'env', 'credential'] as const;
 /** A private key of RSA with 4096 bits has about 3 KiB. */

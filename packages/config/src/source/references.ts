@@ -1,8 +1,8 @@
 import { isObject } from '@lictor/base';
 import { foldKey, InputError, type InputPlace } from '@lictor/protocol/internal';
 import type { Option } from '../options/index.ts';
-import type { Origin } from '../source/origins.ts';
-import { type Reference, REFERENCE_KINDS, type SecretReader } from './reader.ts';
+import type { Origin } from './origins.ts';
+import { type Reference, REFERENCE_KINDS, type SecretReader } from './secret-reader.ts';
 
 type Steps = readonly string[];
 

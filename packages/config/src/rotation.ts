@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { hideDiscoverySecrets } from '../discovery-entry.ts';
-import { type KnownOption, OPTIONS_BY_KEY } from '../options/index.ts';
-import { fieldOf, type RuntimeConfig } from '../runtime-config.ts';
+import { hideDiscoverySecrets } from './discovery-entry.ts';
+import { type KnownOption, OPTIONS_BY_KEY } from './options/index.ts';
+import { fieldOf, type RuntimeConfig } from './runtime-config.ts';
 
 /**
  * Secrets of a feature whose other settings need a restart. A reload takes them only while their target is the same, because the keys of
