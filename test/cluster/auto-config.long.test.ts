@@ -186,4 +186,15 @@ describe('auto_config', () => {
     await restartClient('-node-meta=step:renewed');
     await untilSynced(client, 'renewed');
   });
+
+  it('presents the JWT that a reload has read for intro_token', async () => {
+    writeFileSync(file('jwt'), jwtFor(client.name, -3600));
+    await client.kill();
+    await startClient(client, [server.rpcAddress], `-hcl=auto_config { intro_token = { file = "${file('jwt')}" } }`);
+    writeFileSync(file('jwt'), jwtFor(client.name));
+    await until(async () => (await client.fetch('/v1/agent/reload', { ...AS_ADMIN, method: 'PUT' })).ok, 'the client has reloaded', WAIT);
+    const token = (await issuedTokens()).find(({ SecretID }) => stored('fetched-settings.json').includes(SecretID)) ?? expect.unreachable();
+    await server.json(`/v1/acl/token/${token.AccessorID}`, { ...AS_ADMIN, method: 'DELETE' });
+    await until(async () => !stored('fetched-settings.json').includes(token.SecretID), 'the client has another token', WAIT);
+  });
 });
