@@ -17,6 +17,8 @@ rm -rf "$context"/lictor/dist/bundle/native/classic-level/prebuilds/{darwin,win3
 cp "$root"/docker/{entrypoint.sh,healthcheck.mjs} "$context/lictor/"
 cp "$root/docker/Dockerfile" "$context/"
 cp "$root/LICENSE" "$context/lictor/"
+# The container's user must read these files, whatever the umask of the build was.
+chmod -R u=rwX,go=rX "$context/lictor"
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$cli/package.json")
 base=${BASE:-$(docker build --quiet - <"$root/docker/base.Dockerfile")}
 docker build --build-arg "VERSION=$version" --build-arg "BASE=$base" --tag "$tag" "$context"

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # fetch-programs.sh [FOLDER]: puts the real Nomad, Vault, Traefik and Terraform, with which the guides are tested, SeaweedFS as a store
-# that speaks S3, and Kubernetes with etcd, CoreDNS and Helm into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
+# that speaks S3, actionlint, and Kubernetes with etcd, CoreDNS and Helm into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
 # Without the argument it is node_modules/.cache/programs, where the tests look unless LICTOR_PROGRAMS names another folder. All come from
 # conda-forge, by micromamba.
 set -euo pipefail
 
 # The pages in docs/guides name these versions, and their tests fail with others.
 PACKAGES=(
+  actionlint=1.7.12
   coredns=1.8.4
   etcd=3.4.16
   kubernetes-client=1.34.3

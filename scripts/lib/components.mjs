@@ -7,15 +7,17 @@ export const LICENSES_FILE = 'THIRD-PARTY-LICENSES.txt';
 
 const PACKAGE_FOLDER = /^[^\0]*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const LICENSE_NAME = /^(licen[cs]e|copying|notice)/i;
+const COPYRIGHT_HEADER = /^\/\/ Copyright.*(\n\/\/.*)*/m;
 
 /** Returns the installed packages to which these paths belong. The bundler's virtual modules belong to none. */
 export function packagesOf(paths) {
-  const folders = new Set(paths.flatMap((path) => PACKAGE_FOLDER.exec(path)?.[0] ?? []));
-  return [...folders].map((folder) => {
+  const byFolder = Map.groupBy(paths, (path) => PACKAGE_FOLDER.exec(path)?.[0]);
+  byFolder.delete(undefined);
+  return [...byFolder].map(([folder, files]) => {
     const { name, version, license, author } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     if (typeof license !== 'string') throw new Error(`${name} ${version} is bundled, but its package.json names no licence`);
     const declaration = `This package has no licence file. It declares the licence ${license}, by ${author?.name ?? author ?? 'its authors'}.`;
-    return npmComponent(name, version, license, licenseTextIn(folder) || declaration);
+    return npmComponent(name, version, license, licenseTextIn(folder) || [declaration, ...copyrightHeadersOf(files)].join('\n\n'));
   });
 }
 
@@ -57,6 +59,11 @@ export function formatLicense({ name, version, license, text }) {
 
 function npmComponent(name, version, license, text) {
   return { name, version, license, purl: `pkg:npm/${name.replace('@', '%40')}@${version}`, text };
+}
+
+function copyrightHeadersOf(files) {
+  const headers = files.toSorted().flatMap((file) => COPYRIGHT_HEADER.exec(readFileSync(file, 'utf8'))?.[0] ?? []);
+  return new Set(headers.map((header) => header.replace(/^\/\/ ?/gm, '')));
 }
 
 function licenseTextIn(folder) {

@@ -1,7 +1,7 @@
 // Makes the artifacts in a temporary folder, and copies them to their place when all have succeeded.
 import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, createReadStream, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, createReadStream, existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, fail, pnpm, ROOT, run, step } from '../lib/runtime.mjs';
 import { filesIn, filesUnder, temporaryFolder, writeGzip, writeTarball } from './files.mjs';
@@ -11,7 +11,7 @@ import { isLinux, parseOptions } from './options.mjs';
 import { programFor } from './program.mjs';
 
 const { kinds, platforms, out, from } = parseOptions();
-if (from === undefined) await build();
+if (from === undefined) await buildClone();
 const release = describeRelease(from ?? ROOT);
 const staging = temporaryFolder();
 
@@ -27,6 +27,13 @@ if (out === undefined) rmSync(target, { recursive: true, force: true });
 mkdirSync(target, { recursive: true });
 cpSync(staging, target, { recursive: true });
 step(`wrote ${readdirSync(staging).length} files to ${target}`);
+
+async function buildClone() {
+  // The compiler keeps the output of deleted sources, which npm's tarballs would include.
+  if (kinds.includes('npm'))
+    for (const folder of globSync('packages/*/dist', { cwd: ROOT })) rmSync(join(ROOT, folder), { recursive: true });
+  await build();
+}
 
 function describeRelease(clone) {
   const cli = join(clone, 'packages', 'cli');

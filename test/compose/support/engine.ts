@@ -13,8 +13,7 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 export function prepareImage(image = IMAGE, clone = ROOT): string | undefined {
   const problem = missingEngine();
   if (problem !== undefined) return problem;
-  const base = process.env['LICTOR_IMAGE_BASE'] ?? buildBase();
-  must(join(clone, 'docker/build.sh'), [image], { BASE: base });
+  must(join(clone, 'docker/build.sh'), [image], { BASE: imageBase() });
   process.env['LICTOR_IMAGE'] = image;
   // Ryuk would need an image from a registry, and the tests remove their containers themselves.
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
@@ -28,6 +27,10 @@ export function missingEngine(): string | undefined {
   if (process.env['CI'] === 'true') throw new Error(`CI must have a container engine (.ci/containers): ${problem}`);
   process.stderr.write(`skipped: ${problem}\n`);
   return problem;
+}
+
+export function imageBase(): string {
+  return process.env['LICTOR_IMAGE_BASE'] ?? buildBase();
 }
 
 /** Returns `docker-compose` if it is installed, else `docker compose`. */
