@@ -1,5 +1,6 @@
 packages:
   - packages/*
+  - site
   - test
 pmOnFail: ignore
 nodeVersion: 26.10.0

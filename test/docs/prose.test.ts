@@ -1,6 +1,8 @@
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { anchorsOf, findBrokenLinks } from 'lictor-site/links';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { ROOT } from '../support/process.ts';
 
@@ -9,18 +11,8 @@ const INDEX = 'docs/README.md';
 const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 /** Sentences with these words have no subject that a reader could look for. */
 const SUBJECTLESS = /\b(?:nobody|whoever|everybody|somebody)\b/i;
-
-/** The heading's anchor, as GitHub makes it. */
-function anchorOf(heading: string): string {
-  return heading
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N} _-]/gu, '')
-    .replaceAll(' ', '-');
-}
-
-function anchorsOf(page: string): string[] {
-  return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
-}
+const GENERATED = /^<!-- Generated from here on\. -->$[^]*/m;
+const MAX_WORDS = 100_000;
 
 describe('a page', () => {
   it('names the subject of its sentences', () => {
@@ -32,16 +24,34 @@ describe('a page', () => {
     expect(pages.filter((page) => /^[^#\n].*\n *\|.*\n *\|[-:| ]+\|$/m.test(textOf(page)))).toEqual([]);
   });
 
-  it('refers only to headings that exist', () => {
-    const missing = pages.flatMap((page) =>
-      [...textOf(page).matchAll(/\]\((?!https?:)([^)#]*)#([^)]+)\)/g)]
-        .filter(([, file = '', anchor = '']) => {
-          const target = file === '' ? page : join(dirname(page), file);
-          return !anchorsOf(target).includes(anchor);
-        })
-        .map(([link]) => `${page}: ${link}`),
-    );
-    expect(missing).toEqual([]);
+  it('refers only to files and headings that exist', () => {
+    expect(findBrokenLinks(ROOT, pages)).toEqual([]);
+  });
+});
+
+describe('the check of links', () => {
+  it('names each broken link with its line and cause', () => {
+    const root = mkdtempSync(join(tmpdir(), 'lictor-links-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    const lines = [
+      '[a](b.md#the-data_dir-a--b) [b](b.md#twice-1) [c](https://example.com/#c) `[d](code.md)`',
+      '[file](gone.md) ![picture](gone.png)',
+      '[heading](#twice) [comment](b.md#comment)',
+      '[outside](..) [absolute](/b.md)',
+      '',
+      '[definition]: b.md#twice-2',
+    ];
+    writeFileSync(join(root, 'a.md'), lines.join('\n'));
+    writeFileSync(join(root, 'b.md'), '# The `data_dir`: a & b\n## Twice\n## Twice\n```sh\n# comment\n```\n');
+    expect(findBrokenLinks(root, ['a.md'])).toEqual([
+      'a.md:2: gone.md: no such file',
+      'a.md:2: gone.png: no such file',
+      'a.md:3: #twice: no such heading',
+      'a.md:3: b.md#comment: no such heading',
+      'a.md:4: ..: not a relative path within the repository',
+      'a.md:4: /b.md: not a relative path within the repository',
+      'a.md:6: b.md#twice-2: no such heading',
+    ]);
   });
 });
 
@@ -53,12 +63,17 @@ describe('the alert', () => {
   it.each(groups.flatMap(({ rules }) => rules))('$alert links to a heading of the manual', ({ annotations }) => {
     const link = /^\{\{ \$externalLabels\.lictor_source \}\}(.+)#(.+)$/.exec(annotations.runbook_url ?? '');
     const [, page = '', anchor] = link ?? expect.unreachable('the runbook_url is missing, or has another base');
-    expect(anchorsOf(page)).toContain(anchor);
+    expect(anchorsOf(ROOT, page)).toContain(anchor);
   });
 });
 
 describe('the manual', () => {
   const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
+
+  it('is short, apart from its generated references', () => {
+    const written = pages.filter((page) => page.startsWith('docs/')).map((page) => textOf(page).replace(GENERATED, ''));
+    expect(written.join('\n').match(/\S+/g)?.length).toBeLessThanOrEqual(MAX_WORDS);
+  });
 
   it('has every page in its index', () => {
     const listed = [...textOf(INDEX).matchAll(/\]\(([^)#]+)/g)].map(([, target = '']) => join(dirname(INDEX), target));
