@@ -44,14 +44,16 @@ done
 if command -v ip >/dev/null && [ -z "$(ip -o address show to ${address})" ]; then
   fail "this machine does not have the address ${address}."
 fi
-for file in node.txt ca.pem${isServer ? ' key.pem' : ''}; do
+if differs node.txt /etc/lictor; then fail "/etc/lictor/node.txt names another node."; fi
+for file in ca.pem${isServer ? ' key.pem' : ''}; do
   if differs "$file" ${CONFIG_DIR}; then fail "${CONFIG_DIR}/$file belongs to another node or cluster."; fi
 done
-if [ ! -e ${CONFIG_DIR}/node.txt ] && systemctl is-active --quiet lictor; then
+if [ ! -e /etc/lictor/node.txt ] && systemctl is-active --quiet lictor; then
   fail "an agent with another configuration runs here."
 fi
 
-for file in node.txt agent.hcl ca.pem gossip.key agent.token dns.token${isServer ? ' key.pem' : ''}; do
+put node.txt /etc/lictor root
+for file in agent.hcl ca.pem gossip.key agent.token dns.token${isServer ? ' key.pem' : ''}; do
   put "$file" ${CONFIG_DIR} lictor
 done
 ${isServer ? `install -m 0600 -o lictor -g lictor "$folder/cert.pem" ${CONFIG_DIR}/cert.pem\n` : ''}put node-proxy.token /etc/lictor lictor-proxy

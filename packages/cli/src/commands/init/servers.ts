@@ -1,5 +1,4 @@
 import { type Clock, sleep } from '@lictor/base';
-import { Secret } from '@lictor/protocol/internal';
 import { ApiError, createClient, isRetryable, type LictorClient } from '@lictor/sdk';
 import { tokenRefusalOf } from '@lictor/sdk/internal';
 import { CommandFailure, describeError } from '../../framework/command.ts';
@@ -19,7 +18,7 @@ export interface ServersOptions {
 }
 
 const PROBE_TIMEOUT_MS = 5_000;
-const STEP_TIMEOUT_MS = 30_000;
+const STEP_TIMEOUT_MS = 120_000;
 const PAUSE_MS = 500;
 
 /** The cluster is not ready for a step, and may be soon. */
@@ -59,15 +58,13 @@ export class Servers {
       tokensOf(this.#cluster, node).map(({ file, token }) => ({ ...token, SecretID: this.#folder.readToken(node.name, file) })),
     );
     await this.#repeat(async (client, signal) => {
-      if (!(await hasToken(client, this.#managementToken, signal))) await this.#bootstrap(client, signal);
-      const { value: policy } = await client.acl.policies.findByName(NODE_PROXY_POLICY.Name, { signal });
-      if (policy === undefined) await client.acl.policies.create(NODE_PROXY_POLICY, { signal });
+      if (!(await knowsOwnToken(client, signal))) await this.#bootstrap(client, signal);
+      const { acl } = client;
+      const { value: policies } = await acl.policies.list({ signal });
+      if (!policies.some(({ Name }) => Name === NODE_PROXY_POLICY.Name)) await acl.policies.create(NODE_PROXY_POLICY, { signal });
+      const existing = new Set((await acl.tokens.list({ signal })).value.map(({ SecretID }) => SecretID));
+      for (const token of tokens) if (!existing.has(token.SecretID)) await acl.tokens.create(token, { signal });
     });
-    for (const token of tokens) {
-      await this.#repeat(async (client, signal) => {
-        if (!(await hasToken(client, token.SecretID, signal))) await client.acl.tokens.create(token, { signal });
-      });
-    }
   }
 
   /** Waits until the servers that have started without their tokens have repeated their sync. */
@@ -127,9 +124,9 @@ export class Servers {
   }
 }
 
-async function hasToken(client: LictorClient, token: string, signal: AbortSignal): Promise<boolean> {
+async function knowsOwnToken(client: LictorClient, signal: AbortSignal): Promise<boolean> {
   try {
-    await client.acl.tokens.self({ token: new Secret(token), signal });
+    await client.acl.tokens.self({ signal });
     return true;
   } catch (error) {
     if (tokenRefusalOf(error) === undefined) throw error;
