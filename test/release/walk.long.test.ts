@@ -62,6 +62,7 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
     expect(printed.replace(' root@10.0.0.1', '').match(/(?<=^ {5})\S.*/gm)).toEqual(commands);
     await paste(blocks[0]);
     await expectNoFindings();
+    expect(await machines.run('s1', 'lictor validate -production /etc/lictor.d')).not.toMatch(/skipping|warning/i);
   });
 
   it('sees a call denied, and then allowed', async () => {

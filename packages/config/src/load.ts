@@ -122,8 +122,9 @@ function readSources(
   const own = resolveCaConfig(mergeRaw([flags.lists, ...files, flags.values, ...fragments]), origins, { reader: secrets, problems });
   const [first, ...others] = problems;
   if (first !== undefined) throw joinInputErrors([first, ...others]);
+  // Secrets and certificates often lie beside the configuration, and are no misnamed part of it.
   const skipped = found.skipped
-    .filter((path) => !secrets.isSecretFile(path))
+    .filter((path) => !secrets.isSecretFile(path) && !path.endsWith('.pem'))
     .map((path) => `skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
   return {
     values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), own]),
