@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
+import { forbidConnections } from '../testing/forbid-connections.ts';
 import { createTcpProbe } from './dial.ts';
 
 let server: Server | undefined;
@@ -39,6 +40,7 @@ describe('TCP checks', () => {
   });
 
   it('refuse link-local targets with check_refuse_link_local (CVE-2022-29153)', async () => {
+    forbidConnections();
     const context = probeContext({ tcp: '169.254.169.254:80', interval: '1s' }, { refuseLinkLocal: true });
     expect((await createTcpProbe(context)(NEVER)).output).toContain('is a link-local address, refused');
   });

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer as createTcpServer, type Server as TcpSe
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ProbeResult } from '../runner.ts';
 import { NEVER, probeContext } from '../testing/definitions.ts';
+import { forbidConnections } from '../testing/forbid-connections.ts';
 import { createHttpProbe } from './http.ts';
 
 const servers: Server[] = [];
@@ -142,11 +143,15 @@ describe('redirects (CVE-2022-29153, CVE-2022-31151: SSRF and secrets kept acros
     expect(count).toBe(11);
   });
 
-  it('do not lead to other schemes, nor to link-local addresses when those are refused', async () => {
-    const link = await serve((_request, response) =>
-      response.writeHead(302, { location: 'http://169.254.169.254/latest/meta-data' }).end(),
-    );
+  it('do not lead to link-local addresses when those are refused', async () => {
+    const link = await serve((_request, response) => {
+      forbidConnections();
+      response.writeHead(302, { location: 'http://169.254.169.254/latest/meta-data' }).end();
+    });
     expect((await probe({ http: link }, { refuseLinkLocal: true })).output).toContain('169.254.169.254 is a link-local address');
+  });
+
+  it('do not lead to other schemes', async () => {
     const file = await serve((_request, response) => response.writeHead(302, { location: 'file:///etc/passwd' }).end());
     expect((await probe({ http: file })).output).toContain('unsupported protocol scheme "file"');
   });

@@ -8,6 +8,7 @@ import { systemClock } from '@lictor/base/system';
 import { createTestCa, leafExtKeyUsageExtension, subjectAltNameExtension } from '@lictor/pki/testing';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
+import { forbidConnections } from '../testing/forbid-connections.ts';
 import { createGrpcProbe } from './grpc.ts';
 import { createH2PingProbe } from './h2ping.ts';
 import { createUdpProbe } from './udp.ts';
@@ -156,6 +157,7 @@ describe('CVE-2022-29153: check_refuse_link_local refuses link-local targets', (
   const refuse = { refuseLinkLocal: true };
 
   it.each(['169.254.169.254:80', '[fe80::1]:80', '[::ffff:169.254.1.1]:80'])('%s', async (target) => {
+    forbidConnections();
     const udp = await createUdpProbe(probeContext({ udp: target, interval: '1s' }, refuse))(NEVER);
     const grpc = await createGrpcProbe(probeContext({ grpc: target, interval: '1s' }, refuse))(NEVER);
     expect([udp.output, grpc.output]).toEqual([expect.stringContaining('link-local'), expect.stringContaining('link-local')]);
