@@ -1,12 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { HealthCheck, NodeService, RegisterCheck, RegisterRequest, RegisterService } from '@lictor/protocol/internal';
-
-type RegisterServiceBody = NonNullable<RegisterRequest['Service']>;
+import type { HealthCheck, NodeService, RegisterCheck, RegisterService } from '@lictor/protocol/internal';
 
 /** Converts a row to the form of PUT /v1/catalog/register. */
 export function toRegisterService(service: NodeService): RegisterService {
   const { LocallyRegisteredAsSidecar: _local, Ports, Tags, TaggedAddresses, Meta, Locality, AI, ...rest } = service;
-  const body: RegisterServiceBody = {
+  const body: RegisterService = {
     ...rest,
     Tags: [...Tags],
     TaggedAddresses: TaggedAddresses === null ? null : { ...TaggedAddresses },

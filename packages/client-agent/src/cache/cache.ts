@@ -229,7 +229,7 @@ export class Cache implements AgentCache {
       const joinsFetch = !hasWaited && slot.machine.state.kind === 'fetching';
       this.#apply(slot, slot.machine.request(nowMs, isStale));
       const { known } = slot.machine;
-      const isAsked = known !== undefined && (minIndex === 0 || known.meta.index > minIndex || known.meta.index < minIndex);
+      const isAsked = known !== undefined && (minIndex === 0 || known.meta.index !== minIndex);
       if (known !== undefined && !isStale && (isAsked || nowMs >= deadlineMs)) {
         metrics.incrCounter(`cache.${hasWaited ? 'miss' : 'hit'}`, 1);
         return { value: known.value as RpcValue<ReadMethod>, meta: known.meta, hit: !hasWaited, ageMs: slot.machine.ageMs(nowMs) };

@@ -1,5 +1,5 @@
 import type { Clock } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { cancelled, type LictorError } from '@lictor/protocol/internal';
 
 interface Waiter {
   readonly minIndex: number;
@@ -32,7 +32,7 @@ export class EntryListeners {
   wait(clock: Clock, minIndex: number, maxWaitMs: number, signal: AbortSignal | undefined): Promise<'changed' | 'timeout'> {
     return new Promise((resolve, reject) => {
       const timer = clock.setTimer(maxWaitMs, () => finish(() => resolve('timeout')));
-      const onAbort = (): void => finish(() => reject(new LictorError('cancelled', 'request cancelled')));
+      const onAbort = (): void => finish(() => reject(cancelled()));
       const waiter: Waiter = {
         minIndex,
         resolve: (outcome) => finish(() => resolve(outcome)),

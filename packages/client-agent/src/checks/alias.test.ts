@@ -1,5 +1,5 @@
 import { FakeServerRpc, readReply } from '@lictor/api/internal/testing';
-import { seededRandom, silentLogger } from '@lictor/base';
+import { seededRandom } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
 import { type HealthCheck, NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
@@ -93,7 +93,7 @@ describe('alias checks', () => {
       'Catalog.NodeServices': () => readReply(null),
     });
     const published: string[] = [];
-    const deps = { server, clock, random: seededRandom(1), logger: silentLogger, token: () => NO_TOKEN };
+    const deps = { server, clock, random: seededRandom(1), token: () => NO_TOKEN };
     const check = new RemoteAliasCheck({ ...TARGET, node: 'Other' }, deps, (status, output) => published.push(`${status} ${output}`));
     check.start();
     await clock.advance(10_000);

@@ -1,15 +1,5 @@
 import type { CheckUpdateStatus } from '@lictor/api/internal';
-import {
-  type Backoff,
-  backoffMs,
-  type BlockingQuery,
-  type Clock,
-  followQuery,
-  type Logger,
-  messageOf,
-  type Random,
-  type Timer,
-} from '@lictor/base';
+import { type Backoff, backoffMs, type BlockingQuery, type Clock, followQuery, messageOf, type Random, type Timer } from '@lictor/base';
 import { type HealthCheck, isSameName, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
@@ -117,7 +107,6 @@ export interface RemoteAliasDeps {
   readonly server: ServerRpc;
   readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   readonly token: () => Secret;
 }
 

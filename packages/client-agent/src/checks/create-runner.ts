@@ -1,7 +1,7 @@
 import { type Clock, type Logger, messageOf, type Random } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { checkType } from '@lictor/mesh/internal';
-import { type CheckDefinition, LictorError, type Secret, type ServerRpc } from '@lictor/protocol/internal';
+import { type CheckDefinition, LictorError, rejected, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 import type { CheckTls } from './check-tls.ts';
@@ -51,16 +51,17 @@ type CheckSource = 'api' | 'config';
  * @throws LictorError `rejected`, which Consul answers with 500
  */
 export function checkRunnable(definition: CheckDefinition, source: CheckSource, config: RuntimeConfig): void {
-  const refuse = (message: string): LictorError => new LictorError('rejected', message);
   const type = checkType(definition);
-  if (type === '') throw refuse('Check type is not valid');
-  if (type === 'session') throw refuse('Session checks are registered through the catalog, not through an agent');
+  if (type === '') throw rejected('Check type is not valid');
+  if (type === 'session') throw rejected('Session checks are registered through the catalog, not through an agent');
   if (type !== 'script' && type !== 'docker') return;
   if (source === 'config' && !config.enableLocalScriptChecks) {
-    throw refuse("Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true");
+    throw rejected(
+      "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true",
+    );
   }
   if (source === 'api' && !config.enableScriptChecks) {
-    throw refuse("Scripts are disabled on this agent from remote calls; to enable, configure 'enable_script_checks' to true");
+    throw rejected("Scripts are disabled on this agent from remote calls; to enable, configure 'enable_script_checks' to true");
   }
   if (type === 'docker') requireEngine();
 }
@@ -70,7 +71,7 @@ function requireEngine(): void {
   try {
     parseEngineAddress(engineHost());
   } catch (thrown) {
-    throw new LictorError('rejected', messageOf(thrown), { cause: thrown });
+    throw rejected(messageOf(thrown), { cause: thrown });
   }
 }
 
@@ -91,7 +92,7 @@ export function createRunner(
   if (type === 'alias') {
     const target = { checkId, node: definition.AliasNode, serviceId: definition.AliasService };
     if (target.node === '') return new LocalAliasCheck(target, deps.local, clock, publish);
-    return new RemoteAliasCheck(target, { server: deps.server, clock, random, logger, token }, publish);
+    return new RemoteAliasCheck(target, { server: deps.server, clock, random, token }, publish);
   }
   return new PeriodicCheck({
     checkId,

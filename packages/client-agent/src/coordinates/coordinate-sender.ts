@@ -29,22 +29,18 @@ export class CoordinateSender {
   }
 
   start(): void {
-    this.#arm();
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-  }
-
-  #arm(): void {
     if (this.#isStopped) return;
     const { clock, random, clusterSize } = this.#deps;
     const intervalMs = sendIntervalMs(clusterSize());
     // The random part spreads agents that started at the same time.
     this.#timer = clock.setTimer(intervalMs * (1 + random.float()), () => {
-      void this.#send().finally(() => this.#arm());
+      void this.#send().finally(() => this.start());
     });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
   }
 
   /** Sends one update. Errors are only logged, because the next update follows. */

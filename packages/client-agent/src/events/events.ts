@@ -1,5 +1,5 @@
 import type { AgentPool, PoolEvent, UserEvent, UserEvents } from '@lictor/api/internal';
-import { type Clock, type Logger, messageOf, type Random, randomUuid } from '@lictor/base';
+import { type Clock, type Logger, maybeParseJson, messageOf, type Random, randomUuid } from '@lictor/base';
 import { compileRegex, indexOfEvents, type Regex } from '@lictor/mesh/internal';
 import { type CallOptions, EXEC_EVENT, type FiredEvent, LictorError, type NodeService, type ServerRpc } from '@lictor/protocol/internal';
 
@@ -162,7 +162,7 @@ export function encodeEvent({ Version, ID, Name, Payload, NodeFilter, ServiceFil
 export function decodeEvent(bytes: Uint8Array): FiredEvent {
   const end = bytes.indexOf(LINE_END);
   if (end < 0) throw malformed();
-  const fields = parse(bytes.subarray(0, end));
+  const fields = maybeParseJson(Buffer.from(bytes.subarray(0, end)).toString());
   if (!Array.isArray(fields) || fields.length !== 7) throw malformed();
   const [version, id, name, hasPayload, ...filters] = fields as unknown[];
   if (typeof version !== 'number' || typeof id !== 'string' || !UUID.test(id) || typeof name !== 'string' || name === '') throw malformed();
@@ -173,14 +173,6 @@ export function decodeEvent(bytes: Uint8Array): FiredEvent {
   });
   const Payload = hasPayload === 1 ? Uint8Array.from(bytes.subarray(end + 1)) : null;
   return { Version: version, ID: id, Name: name, Payload, NodeFilter: node, ServiceFilter: service, TagFilter: tag };
-}
-
-function parse(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString());
-  } catch {
-    throw malformed();
-  }
 }
 
 function malformed(): LictorError {

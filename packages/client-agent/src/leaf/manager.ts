@@ -79,7 +79,7 @@ export class LeafManager implements LeafSource {
       if (leaf.machine.request()) this.#sign(leaf);
       const nowMs = clock.monotonic();
       const { cert } = leaf;
-      if (cert !== undefined && (cert.ModifyIndex > minIndex || minIndex === 0 || cert.ModifyIndex < minIndex || nowMs >= deadlineMs)) {
+      if (cert !== undefined && (minIndex === 0 || cert.ModifyIndex !== minIndex || nowMs >= deadlineMs)) {
         return { value: cert, meta: metaOf(cert), hit: !hasWaited, ageMs: 0 };
       }
       if (nowMs >= deadlineMs) throw new LictorError('deadline-exceeded', 'timed out waiting for the certificate');
@@ -111,7 +111,7 @@ export class LeafManager implements LeafSource {
   #leaf(request: LeafRequest, options: Pick<CacheOptions, 'token' | 'datacenter'>): Leaf {
     const { clock, random, config, registeredName } = this.#deps;
     const registered = registeredName(request.service);
-    const datacenter = options.datacenter === undefined || options.datacenter === '' ? config().datacenter : options.datacenter;
+    const datacenter = options.datacenter || config().datacenter;
     const token = options.token.reveal();
     const variant = request.isMeshGateway === true ? '/mesh-gateway' : (request.dnsNames?.join() ?? '');
     const key = `${datacenter.length}|${datacenter}|${token.length}|${token}|${variant}|${registered ?? foldName(request.service)}`;

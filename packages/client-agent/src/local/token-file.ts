@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { isObject, type Logger } from '@lictor/base';
+import { isObject, type Logger, maybeParseJson } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { LictorError, Secret } from '@lictor/protocol/internal';
 import { AgentTokenStore, type StoredTokens } from '../acl/index.ts';
@@ -51,12 +51,7 @@ function warnOfOverride(kind: keyof typeof KEYS, file: string, logger: Logger): 
 
 /** The parser's error is dropped, because it quotes the secrets. */
 function maybeParse(text: string): StoredTokens | undefined {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const json = maybeParseJson(text);
   if (!isObject(json)) return undefined;
   const fields: Record<string, unknown> = { ...json };
   // Before Consul 1.11 the recovery token had another name.

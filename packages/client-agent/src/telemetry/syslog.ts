@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import type { Writable } from 'node:stream';
-import { type Clock, messageOf } from '@lictor/base';
+import { type Clock, errorCodeOf, messageOf } from '@lictor/base';
 import type { LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener } from './line-queue.ts';
 import { openUnixDatagrams } from './unix-datagrams.ts';
@@ -62,7 +62,7 @@ function openFirst(paths: readonly string[], clock: Clock): Writable {
       return openUnixDatagrams(path, clock);
     } catch (error) {
       // Some daemons listen on a stream socket, where the line end separates messages.
-      if ((error as NodeJS.ErrnoException).code === 'EPROTOTYPE') return connect(path).resume().unref();
+      if (errorCodeOf(error) === 'EPROTOTYPE') return connect(path).resume().unref();
       reasons.push(`${path}: ${messageOf(error)}`);
     }
   }

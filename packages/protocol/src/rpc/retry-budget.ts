@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@lictor/base';
-import { LictorError } from '../errors.ts';
+import { cancelled, type LictorError } from '../errors.ts';
 import { type CallOptions, type QueryOptions, type WaitLimits, waitTimeMs } from './query.ts';
 
 export interface RetryBudgetOptions extends WaitLimits {
@@ -94,7 +94,7 @@ export function pauseBeforeRetry(clock: Clock, random: Random, { atMostMs, meanM
       signal?.removeEventListener('abort', onAbort);
       end();
     };
-    const onAbort = (): void => finish(() => reject(new LictorError('cancelled', 'request cancelled')));
+    const onAbort = (): void => finish(() => reject(cancelled()));
     const timer = clock.setTimer(Math.min(atMostMs, meanMs * (0.5 + random.float())), () => finish(resolve));
     const unsubscribe = onChange(() => finish(resolve));
     if (signal?.aborted === true) onAbort();

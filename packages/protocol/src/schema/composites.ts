@@ -269,7 +269,7 @@ export function record<T>(item: Schema<T>): Schema<Record<string, T>> {
 
 /** HCL represents a map as a list of blocks, which are merged. */
 function isBlockList(value: unknown): value is readonly object[] {
-  return Array.isArray(value) && value.every((block) => isObject(block));
+  return Array.isArray(value) && value.every(isObject);
 }
 
 function mergeBlocks(blocks: readonly object[], context: DecodeContext): object {
@@ -297,11 +297,7 @@ export function nullable<T>(schema: Schema<T>): Schema<T | null> {
 
 /** For recursive types: the schema is built at first use. */
 export function lazy<T>(build: () => Schema<T>): Schema<T> {
-  let built: Schema<T> | undefined;
-  const get = (): Schema<T> => {
-    built ??= build();
-    return built;
-  };
+  const get = lazyValue(build);
   return {
     get goType() {
       return get().goType;

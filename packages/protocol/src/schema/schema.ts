@@ -165,14 +165,10 @@ function explainText(value: unknown, goType: string): string {
 /** Describes the type of a value. It never contains the value, which may be a secret. */
 export function describeKind(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
-  if (Array.isArray(value)) return value.length > 1 && value.every(isBlock) ? `${value.length} blocks` : 'a list';
+  if (Array.isArray(value)) return value.length > 1 && value.every(isObject) ? `${value.length} blocks` : 'a list';
   if (typeof value === 'number') return Number.isInteger(value) ? 'a number' : 'a fraction';
   if (typeof value === 'boolean') return String(value);
   return typeof value === 'object' ? 'a block' : 'text';
-}
-
-function isBlock(value: unknown): boolean {
-  return isObject(value);
 }
 
 function jsonKind(value: unknown): string {

@@ -23,7 +23,7 @@ export interface ProbeContext {
 const MACHINE_TLS = new CheckTls();
 
 /** The timeout of network probes. */
-export const DEFAULT_TIMEOUT_MS = 10_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 /** The timeout of scripts and service managers. */
 export const SCRIPT_TIMEOUT_MS = 30_000;
 

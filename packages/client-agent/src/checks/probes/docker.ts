@@ -1,10 +1,10 @@
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request as requestHttp, type RequestOptions } from 'node:http';
-import { type Backoff, type Clock, isObject, joinHostPort, longestBackoffMs, messageOf, sleep } from '@lictor/base';
+import { type Backoff, type Clock, isObject, joinHostPort, longestBackoffMs, maybeParseJson, messageOf, sleep } from '@lictor/base';
 import { requestOutside } from '@lictor/base/system';
 import { formatDuration } from '@lictor/protocol/internal';
 import { OutputBuffer } from '../output-buffer.ts';
 import { byExitCode, type Probe } from '../runner.ts';
-import { DEFAULT_TIMEOUT_MS, type ProbeContext, startDeadline, timeoutMs } from './context.ts';
+import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 
 /** The engine's address without `DOCKER_HOST`. */
 const DEFAULT_HOST = process.platform === 'win32' ? 'npipe:////./pipe/docker_engine' : 'unix:///var/run/docker.sock';
@@ -41,7 +41,7 @@ interface Engine {
 export function createDockerProbe(context: ProbeContext, host: string): Probe {
   const address = parseEngineAddress(host);
   const { ScriptArgs: args, DockerContainerID: container } = context.definition;
-  const limitMs = timeoutMs(context.definition, DEFAULT_TIMEOUT_MS);
+  const limitMs = timeoutMs(context.definition);
   return async (signal) => {
     const output = new OutputBuffer(context.outputMaxBytes);
     using deadline = startDeadline(context.clock, limitMs, signal);
@@ -143,12 +143,8 @@ function stringIn(json: string, name: string): string | undefined {
 
 /** Parses an object; an empty one for other values. */
 function objectIn(json: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(json);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value = maybeParseJson(json);
+  return isObject(value) ? value : {};
 }
 
 function fail(message: string): never {
