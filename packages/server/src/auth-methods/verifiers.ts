@@ -1,4 +1,4 @@
-import { lazyPromise } from '@lictor/base';
+import { lazyPromise, memoised } from '@lictor/base';
 import type { AclAuthMethod } from '@lictor/protocol/internal';
 import { createOutbound } from './outbound.ts';
 import { systemNetwork } from './system-network.ts';
@@ -19,16 +19,12 @@ export type VerifierOf = (method: AclAuthMethod) => Promise<Verifier>;
 
 /** Keeps one verifier for each row, so cached keys and pending logins end when their method is changed or deleted. */
 export function createVerifiers(allowedHosts: readonly string[], { clock, random, logger }: Omit<VerifierDeps, 'outbound'>): VerifierOf {
-  const verifiers = new WeakMap<AclAuthMethod, () => Promise<Verifier>>();
   const create: VerifierOf = async ({ Name, Type, Config }) => {
     const load = TYPES.get(Type) ?? refuse(`Type should be one of: [${[...TYPES.keys()].join(' ')}]`);
     // Each method has its own limit of requests, so that a slow provider does not keep the users of others out.
     const outbound = createOutbound(allowedHosts, clock, systemNetwork);
     return (await load())(Config, { clock, random, outbound, logger: logger.with({ auth_method: Name }) });
   };
-  return (method) => {
-    const verifier = verifiers.get(method) ?? lazyPromise(() => create(method));
-    verifiers.set(method, verifier);
-    return verifier();
-  };
+  const loaderOf = memoised((method: AclAuthMethod) => lazyPromise(() => create(method)));
+  return (method) => loaderOf(method)();
 }

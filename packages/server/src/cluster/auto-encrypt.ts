@@ -76,10 +76,11 @@ function parseSignRequest(request: unknown): RpcRequest<'AutoEncrypt.Sign'> {
  * @returns A function that stops following the roots.
  */
 export function followMeshRoots(datacenter: string, { store, admission, logger }: FollowRootsDeps): () => void {
-  const trust = (): ReturnType<typeof readTrust> => {
-    const found = readTrust(store);
-    const { roots, clusterId } = found;
-    if (clusterId === undefined || roots.length === 0) return found;
+  const trust = () => {
+    const reader = store.reader();
+    const clusterId = readCaConfig(reader)?.ClusterID;
+    const roots = readCaRoots(reader);
+    if (clusterId === undefined || roots.length === 0) return reader.dependencies();
     try {
       admission.trustMesh({
         trustDomain: trustDomainOf(clusterId),
@@ -91,14 +92,8 @@ export function followMeshRoots(datacenter: string, { store, admission, logger }
       // The old roots stay trusted.
       logger.error('Failed to update AutoEncrypt CAPems', { error: LictorError.from(thrown).message });
     }
-    return found;
+    return reader.dependencies();
   };
-  const waiter = store.notifier.wait(trust().dependencies, () => store.notifier.renew(waiter, trust().dependencies));
+  const waiter = store.notifier.wait(trust(), () => store.notifier.renew(waiter, trust()));
   return () => store.notifier.leave(waiter);
-}
-
-function readTrust(store: StateStore) {
-  const reader = store.reader();
-  const clusterId = readCaConfig(reader)?.ClusterID;
-  return { clusterId, roots: readCaRoots(reader), dependencies: reader.dependencies() };
 }

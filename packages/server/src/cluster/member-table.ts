@@ -88,22 +88,17 @@ export class MemberTable {
     return undefined;
   }
 
-  /** Marks silent servers as failed and forgets old ones. True when something has changed. */
-  updateStatuses(nowMs: number): boolean {
-    let changed = false;
+  /** Marks silent servers as failed and forgets old ones. */
+  updateStatuses(nowMs: number): void {
     for (const [id, row] of this.#rows) {
       const lastMs = row.heardMs ?? row.addedMs;
       if (nowMs - lastMs >= REAP_AFTER_MS) {
         this.#rows.delete(id);
-        changed = true;
         continue;
       }
       const isSilent = row.heardMs === undefined || nowMs - row.heardMs >= FAILED_AFTER_MS;
-      const status = row.record.hasLeft ? 'left' : isSilent ? 'failed' : 'alive';
-      changed ||= status !== row.status;
-      row.status = status;
+      row.status = row.record.hasLeft ? 'left' : isSilent ? 'failed' : 'alive';
     }
-    return changed;
   }
 
   forceLeave(name: string): boolean {

@@ -35,7 +35,7 @@ export interface CaPlace {
 
 /** @throws PkiError, or LictorError when the root has expired or the provider fails */
 export async function issueLeaf(ca: ActiveCa, csr: CertificateRequest, id: SpiffeId, deps: LeaderTaskDeps): Promise<IssuedLeaf> {
-  checkNotExpired('root', ca.root.NotAfter, deps);
+  checkRootNotExpired(ca.root.NotAfter, deps);
   // The signature and the log entry do not depend on each other, so they share one round of consensus.
   const [leafPem, { index }] = await Promise.all([ca.provider.sign({ csr, id }), deps.propose(CA_LEAF_ISSUED, {})]);
   const leaf = parseCertificate(leafPem);
@@ -77,9 +77,9 @@ function ownerFields(id: SpiffeId, uri: string): Partial<IssuedCert> {
   return {};
 }
 
-function checkNotExpired(what: string, notAfter: string, deps: LeaderTaskDeps): void {
+function checkRootNotExpired(notAfter: string, deps: LeaderTaskDeps): void {
   if (Date.parse(notAfter) >= deps.clock.now()) return;
-  throw rejected(`${what} expired: certificate expired, expiration date: ${notAfter}`);
+  throw rejected(`root expired: certificate expired, expiration date: ${notAfter}`);
 }
 
 /**
@@ -89,13 +89,12 @@ function checkNotExpired(what: string, notAfter: string, deps: LeaderTaskDeps): 
 export function authorizeIdentity(csr: CertificateRequest, authorizer: Authorizer, place: CaPlace): SpiffeId {
   const id = requestedIdentity(csr, place);
   requirePermission(id, authorizer);
-  if (id.kind === 'agent') {
-    if (id.datacenter !== place.datacenter) throw wrongDatacenter(id.datacenter, place);
-    // An agent does not know the trust domain before it has the roots, so it sends a placeholder.
-    return { ...id, trustDomain: place.trustDomain };
-  }
   if (id.kind === 'signing') throw invalid('SPIFFE ID in CSR must be a service, mesh-gateway, or agent ID');
-  if (id.datacenter !== place.datacenter) throw wrongDatacenter(id.datacenter, place);
+  if (id.datacenter !== place.datacenter) {
+    throw invalid(`SPIFFE ID in CSR from a different datacenter: ${id.datacenter}, we are ${place.datacenter}`);
+  }
+  // An agent does not know the trust domain before it has the roots, so it sends a placeholder.
+  if (id.kind === 'agent') return { ...id, trustDomain: place.trustDomain };
   if (id.trustDomain !== place.trustDomain) {
     throw invalid(`SPIFFE ID in CSR from a different trust domain: ${id.trustDomain}, we are ${place.trustDomain}`);
   }
@@ -158,10 +157,6 @@ function requirePermission(id: SpiffeId, authorizer: Authorizer): void {
       return requireAccess(authorizer, 'acl', '', 'write');
     case 'signing':
   }
-}
-
-function wrongDatacenter(datacenter: string, place: CaPlace): LictorError {
-  return invalid(`SPIFFE ID in CSR from a different datacenter: ${datacenter}, we are ${place.datacenter}`);
 }
 
 function invalid(message: string): LictorError {

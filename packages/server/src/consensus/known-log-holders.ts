@@ -1,4 +1,4 @@
-import type { Logger } from '@lictor/base';
+import { type Logger, maybeParseJson } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
 import { readSmallFile, writeSmallFile } from './small-files.ts';
@@ -58,14 +58,10 @@ export class KnownLogHolders {
   }
 
   #parse(text: string): readonly string[] {
-    try {
-      const { Format, ClusterID, NodeIDs } = (JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>;
-      // A file with another cluster id was written before a recovery with peers.json gave the cluster a new id.
-      if (Format === FORMAT && ClusterID !== this.#clusterId) return [];
-      if (Format === FORMAT && Array.isArray(NodeIDs)) return NodeIDs.filter((id) => typeof id === 'string');
-    } catch (thrown) {
-      if (!(thrown instanceof SyntaxError)) throw thrown;
-    }
+    const { Format, ClusterID, NodeIDs } = (maybeParseJson(text) ?? {}) as Readonly<Record<string, unknown>>;
+    // A file with another cluster id was written before a recovery with peers.json gave the cluster a new id.
+    if (Format === FORMAT && ClusterID !== this.#clusterId) return [];
+    if (Format === FORMAT && Array.isArray(NodeIDs)) return NodeIDs.filter((id) => typeof id === 'string');
     this.#logger.warn(`${FILE} cannot be read: members that return without their log may not be recognised`);
     return [];
   }

@@ -21,6 +21,7 @@ import { diskFaultOf, fromRaft, noLeader, translateErrors } from './errors.ts';
 import { KnownLogHolders } from './known-log-holders.ts';
 import { Leadership } from './leadership.ts';
 import { FATAL, LogRecovery } from './log-recovery.ts';
+import type { Peer } from './peers-file.ts';
 import { IDENTITY_FILE, RaftDirectory } from './raft-directory.ts';
 import { recoverPeers } from './recover-peers.ts';
 import { LastSeen } from './recovery/last-seen.ts';
@@ -43,12 +44,6 @@ export interface RaftConsensusDeps {
   readonly nameOf: (id: string) => string;
   /** Limits the growth of the state, and reports what is left of disk and memory. */
   readonly resources: ResourceGuard;
-}
-
-export interface Voter {
-  readonly id: string;
-  /** `ip:port` of its RPC port. */
-  readonly address: string;
 }
 
 /**
@@ -182,7 +177,7 @@ export class RaftConsensus implements Consensus {
    * Makes a cluster of these servers. The others have to `join` it.
    * @throws LictorError `rejected` when this server belongs to a cluster; after any other error the log has failed
    */
-  async bootstrap(clusterId: string, servers: readonly Voter[]): Promise<void> {
+  async bootstrap(clusterId: string, servers: readonly Peer[]): Promise<void> {
     this.#requireNoCluster();
     await this.#markFailure(this.#bootstrap(clusterId, servers));
   }
@@ -331,7 +326,7 @@ export class RaftConsensus implements Consensus {
     }
   }
 
-  async #bootstrap(clusterId: string, servers: readonly Voter[]): Promise<void> {
+  async #bootstrap(clusterId: string, servers: readonly Peer[]): Promise<void> {
     const voters = servers.map(({ id }) => id).sort();
     const addresses = Object.fromEntries(servers.map(({ id, address }) => [id, address]));
     // The log is written before the cluster's id: after a crash in between, the next start finds a log without a cluster and discards it.

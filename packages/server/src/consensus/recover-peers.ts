@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Logger } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import type { LogStore, SnapshotStore } from '@lictor/raft/internal';
@@ -7,6 +7,7 @@ import type { Identity, RaftDirectory } from './raft-directory.ts';
 import type { RaftStateMachine } from './state-machine.ts';
 
 const DONE = `${PEERS_FILE}.applied`;
+const SLICE = 256;
 
 export interface RecoverDeps {
   readonly directory: RaftDirectory;
@@ -31,7 +32,7 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   const { directory, log, snapshots, machine, logger } = deps;
   const text = await directory.read(PEERS_FILE);
   if (text === undefined) return undefined;
-  const recovery = sha256(text);
+  const recovery = hash('sha256', text);
   if (recovery === identity.recovery) {
     await directory.rename(PEERS_FILE, DONE);
     return identity.clusterId;
@@ -50,7 +51,7 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   await snapshots.save({ index: last.index, term: last.term, membership }, machine.snapshot());
   await log.clear();
   await log.write({ hardState: { term: Math.max(hardState.term, last.term), vote: undefined, commit: last.index }, entries: [] });
-  const recoveredId = sha256(`${identity.clusterId}\n${recovery}`).slice(0, 32);
+  const recoveredId = hash('sha256', `${identity.clusterId}\n${recovery}`).slice(0, 32);
   await directory.adopt(recoveredId, recovery, identity.format);
   await directory.rename(PEERS_FILE, DONE);
   if (membership.voters.length > 1) {
@@ -64,10 +65,4 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   }
   logger.warn('applied peers.json: the cluster has a new membership', { servers: membership.voters.join(', '), index: last.index });
   return recoveredId;
-}
-
-const SLICE = 256;
-
-function sha256(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
 }

@@ -1,4 +1,5 @@
 import { type CallOptions, LictorError } from '@lictor/protocol/internal';
+import { LRUCache } from 'lru-cache';
 import type { ServerRpcClient } from '../server-rpc/index.ts';
 import type { FederatedServer } from './types.ts';
 
@@ -24,7 +25,7 @@ const MAX_ROUTES = 1_024;
  */
 export class GatewayClient {
   readonly #deps: GatewayClientDeps;
-  readonly #routes = new Map<string, Route>();
+  readonly #routes = new LRUCache<string, Route>({ max: MAX_ROUTES, dispose: ({ client }) => client.close() });
   #isClosed = false;
 
   constructor(deps: GatewayClientDeps) {
@@ -53,20 +54,14 @@ export class GatewayClient {
 
   close(): void {
     this.#isClosed = true;
-    for (const { client } of this.#routes.values()) client.close();
+    this.#routes.clear();
   }
 
   #routeTo(server: FederatedServer): Route {
     if (this.#isClosed) throw new LictorError('unavailable', 'server is shutting down');
     const key = `${server.datacenter}/${server.node ?? ''}`;
-    const route = this.#routes.get(key) ?? { client: this.#deps.createClient(server) };
-    this.#routes.delete(key);
-    this.#routes.set(key, route);
-    for (const [oldest, { client }] of this.#routes) {
-      if (this.#routes.size <= MAX_ROUTES) break;
-      client.close();
-      this.#routes.delete(oldest);
-    }
+    let route = this.#routes.get(key);
+    if (route === undefined) this.#routes.set(key, (route = { client: this.#deps.createClient(server) }));
     return route;
   }
 }

@@ -33,8 +33,7 @@ export async function inspectDataDir(dataDir: string, logger: Logger): Promise<S
   const latest = (await exists(snapshots)) ? await new FileSnapshotStore(systemFiles(snapshots), logger).latest() : undefined;
   const snapshot = latest?.meta ?? { index: 0, term: 0, membership: EMPTY_MEMBERSHIP };
   const entries = stored.entries.filter(({ index }) => index > snapshot.index);
-  const tail = entries.at(-1);
-  const last: LogPosition = tail === undefined ? positionOf(snapshot) : positionOf(tail);
+  const last = positionOf(entries.at(-1) ?? snapshot);
   if (last.index === 0) throw rejected(`${dataDir} holds no log: this server has never belonged to a cluster`);
   const first = stored.entries[0]?.index ?? 0;
   return {

@@ -2,6 +2,7 @@ import { type Random, randomUuid } from '@lictor/base';
 import { parsePolicy } from '@lictor/mesh/internal';
 import { type AclPolicy, type AclToken, GLOBAL_MANAGEMENT_POLICY_ID } from '@lictor/protocol/internal';
 import { toRow } from '../../acl/rows.ts';
+import { ZERO_TIME } from '../../acl/token-writer.ts';
 import { hasUsableSecret } from '../../fsm/commands/acl.ts';
 import { aclPoliciesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import type { RecordData } from '../read/records.ts';
@@ -11,8 +12,6 @@ import type { ImportedRows } from './rows.ts';
 /** The resources of the legacy syntax that have names. Each of its rules for them applies to a prefix. */
 const LEGACY_PREFIXES = new Set(['agent', 'event', 'key', 'node', 'query', 'service', 'session']);
 const LEGACY_SETTINGS = new Set(['keyring', 'operator']);
-/** What Consul shows for a token from before it kept the time of creation. */
-const ZERO_TIME = '0001-01-01T00:00:00Z';
 
 /** Carries tokens and policies over with their secrets and hashes. */
 export class AclImport {

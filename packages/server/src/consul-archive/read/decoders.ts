@@ -59,8 +59,7 @@ const conditions = list(
   }),
 );
 
-/** Go's times and addresses in the binary forms in which Consul stores them. */
-
+/** Go counts the seconds of a stored time from the year 1. */
 const SECONDS_BEFORE_1970 = 62_135_596_800;
 /** 9999-12-31, the last day that RFC 3339 can express. */
 const MAX_SECONDS = 315_537_811_200;

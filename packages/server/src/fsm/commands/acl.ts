@@ -35,11 +35,6 @@ const isSetBody = <Row>(row: schema.Schema<Row>) =>
   guard(object({ row, isUpdate: boolean() })) as (value: unknown) => value is AclSetBody<Row>;
 const isById = guard(object({ id: string() }));
 
-/**
- * The commands for tokens, policies and roles. The proposer validates a row; the handlers check only existence and uniqueness, which
- * concurrent proposals can change.
- */
-
 /** One row that the primary datacenter has deleted or written. */
 const replicatedChange = object({
   deleted: optional(object({ kind: oneOf('policy', 'role', 'token'), id: string() })),
@@ -49,6 +44,10 @@ const replicatedChange = object({
 });
 export type ReplicatedChange = schema.Immutable<schema.Infer<typeof replicatedChange>>;
 
+/**
+ * The commands for tokens, policies and roles. The proposer validates a row; the handlers check only existence and uniqueness, which
+ * concurrent proposals can change.
+ */
 export const aclCommands = {
   [ACL_BOOTSTRAP]: nonThrowingHandler(ACL_BOOTSTRAP, guard(object({ row: aclToken, resetIndex: integer() })), bootstrap),
   [ACL_TOKEN_SET]: nonThrowingHandler(ACL_TOKEN_SET, isSetBody(aclToken), setToken),

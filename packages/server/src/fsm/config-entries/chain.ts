@@ -136,7 +136,7 @@ class ChainCheck {
     const failover = Object.hasOwn(resolver.Failover, target.subset) ? resolver.Failover[target.subset] : resolver.Failover['*'];
     if (!isObject(failover)) return;
     const places = [failover, ...objectsOf(failover.Targets)].filter((place) => textOf(place.Service) !== '' && textOf(place.Peer) === '');
-    for (const place of places) this.#resolve({ ...localTarget(textOf(place.Service), textOf(place.ServiceSubset)) }, true);
+    for (const place of places) this.#resolve(localTarget(textOf(place.Service), textOf(place.ServiceSubset)), true);
   }
 
   #noteProtocol(service: string): void {

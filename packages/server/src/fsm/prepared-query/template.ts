@@ -1,4 +1,4 @@
-import { messageOf } from '@lictor/base';
+import { memoised, messageOf } from '@lictor/base';
 import { compileRegex, type Regex, regexSize } from '@lictor/mesh/internal';
 import { NAME_PREFIX_MATCH, type PreparedQuery, type PreparedQueryDefinition, type PreparedQueryService } from '@lictor/protocol/internal';
 import { checkNames, evaluateText, type Scope } from './evaluate-text.ts';
@@ -40,14 +40,8 @@ export function compileTemplate({ Name: prefix, Template: options, Service: serv
   return { render };
 }
 
-const compiled = new WeakMap<PreparedQuery, Template>();
-
 /** The compiled template of a row. Rows are immutable, so each is compiled once. */
-export function templateOf(query: PreparedQuery): Template {
-  let template = compiled.get(query);
-  if (template === undefined) compiled.set(query, (template = compileTemplate(query)));
-  return template;
-}
+export const templateOf = memoised<PreparedQuery, Template>(compileTemplate);
 
 function parseTexts(service: PreparedQueryService): ReadonlyMap<string, Expression> {
   const expressions = new Map<string, Expression>();
