@@ -1,22 +1,17 @@
-import type { Clock, Logger, Timer } from '@lictor/base';
+import type { Timer } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
-import type { LeaderTask } from '../consensus/leader-task.ts';
+import type { LeaderTask, LeaderTaskDeps } from '../consensus/leader-task.ts';
 import type { Consensus } from '../consensus/types.ts';
 import { FEATURE_LEVEL_RAISE, type RaiseFeatureLevelBody } from '../fsm/commands/system.ts';
 import { featureLevelOf } from '../fsm/features.ts';
-import type { StateReader } from '../state/types.ts';
 
 /** The time between two checks. They are needed besides the directory's notifications, which do not cover changes of Raft's membership. */
 const CHECK_INTERVAL_MS = 10_000;
 
-export interface FeatureLevelDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface FeatureLevelDeps extends Omit<LeaderTaskDeps, 'metrics'> {
   readonly consensus: Pick<Consensus, 'configuration'>;
   readonly directory: ServerDirectory;
-  reader(): StateReader;
-  propose(type: string, body: unknown): Promise<unknown>;
 }
 
 /**

@@ -13,14 +13,12 @@ import type { MemberPool } from '../cluster/directory.ts';
 import { type NodeFields, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import { NO_PROXY } from '../fsm/catalog/rows.ts';
 import { CATALOG_DEREGISTER, CATALOG_REGISTER, type DeregisterBody, type RegisterBody } from '../fsm/commands/catalog.ts';
-import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../state/tables/catalog.ts';
+import { checkKey, checksTable, CONSUL_SERVICE, nodeKey, nodesTable, serviceKey, servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
 
 export type Correction =
   | { readonly type: typeof CATALOG_REGISTER; readonly body: RegisterBody }
   | { readonly type: typeof CATALOG_DEREGISTER; readonly body: DeregisterBody };
-
-export const CONSUL_SERVICE = 'consul';
 
 /** The outputs that Consul writes. */
 const OUTPUTS = { passing: 'Agent alive and reachable', critical: 'Agent not live or unreachable' } as const;
@@ -63,7 +61,7 @@ function whenAlive(reader: StateReader, node: Node | undefined, member: Member, 
   // as failed first, so that the member can take the name.
   const isOfDeadMember =
     node !== undefined && node.ID !== member.id && !pool.members().some(({ id, status }) => id === node.ID && status === 'alive');
-  const wasMember = node !== undefined && reader.get(checksTable, checkKey(node.Node, SERF_HEALTH_CHECK_ID)) !== undefined;
+  const wasMember = node !== undefined && serfHealthOf(reader, node) !== undefined;
   return [
     ...(isOfDeadMember && wasMember ? markCritical(reader, node) : []),
     { type: CATALOG_REGISTER, body },
@@ -118,7 +116,7 @@ function serfHealthOf(reader: StateReader, node: Node): HealthCheck | undefined 
 export function memberNodes(reader: StateReader): ReadonlyMap<string, string> {
   const nodes = new Map<string, string>();
   for (const node of reader.scan(nodesTable)) {
-    if (reader.get(checksTable, checkKey(node.Node, SERF_HEALTH_CHECK_ID)) !== undefined) nodes.set(nodeKey(node.Node), node.Node);
+    if (serfHealthOf(reader, node) !== undefined) nodes.set(nodeKey(node.Node), node.Node);
   }
   return nodes;
 }

@@ -50,7 +50,6 @@ export class SessionTtl {
     this.#isRunning = false;
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
-    this.#deps.metrics.setGauge('session_ttl.active', 0);
     this.#measure();
   }
 

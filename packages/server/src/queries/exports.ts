@@ -2,11 +2,8 @@ import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol/inter
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { CHAIN_KINDS, configEntriesTable, configEntryKindPrefix, objectsOf } from '../state/tables/config-entries.ts';
 import { rowKey } from '../state/tables/keys.ts';
-import { meshServiceOf, servicesTable } from '../state/tables/catalog.ts';
+import { CONSUL_SERVICE, meshServiceOf, servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
-
-/** The service of the servers is never exported. */
-const SERVERS = 'consul';
 
 /** Whether the name of a service fits into a SPIFFE ID, and with the longest peer name and trust domain into a TLS server name. */
 export function isMeshName(name: string): boolean {
@@ -23,7 +20,8 @@ export function findExports(reader: StateReader): readonly ExportedService[] {
       found.set(foldName(Service), known);
     }
   }
-  found.delete(SERVERS);
+  // The service of the servers is never exported.
+  found.delete(CONSUL_SERVICE);
   return [...found.values()]
     .map(({ Service, peers }) => ({ Service, Consumers: { Peers: [...peers].sort() } }))
     .sort((a, b) => (a.Service < b.Service ? -1 : 1));

@@ -13,11 +13,8 @@ import {
   isGateway,
 } from '../state/tables/config-entries.ts';
 import { foldName } from '../state/tables/keys.ts';
-import { servicesTable } from '../state/tables/catalog.ts';
+import { CONSUL_SERVICE, servicesTable } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
-
-/** The service of the Consul servers. No wildcard covers it. */
-const CONTROL_PLANE = 'consul';
 
 /**
  * The services that the ingress and terminating gateway entries of that name expose, by service, then port. They are computed from the
@@ -63,7 +60,7 @@ function candidates(reader: StateReader, kind: GatewayKind): readonly string[] {
   const add = (name: string): void => {
     if (!names.has(foldName(name))) names.set(foldName(name), name);
   };
-  for (const row of reader.scan(servicesTable)) if (row.Kind === '' && row.Service !== CONTROL_PLANE) add(row.Service);
+  for (const row of reader.scan(servicesTable)) if (row.Kind === '' && row.Service !== CONSUL_SERVICE) add(row.Service);
   if (kind === 'terminating-gateway') {
     for (const entry of reader.scan(configEntriesTable, configEntryKindPrefix('service-defaults'))) {
       if (isObject(entry.Destination)) add(entry.Name);
@@ -74,7 +71,7 @@ function candidates(reader: StateReader, kind: GatewayKind): readonly string[] {
 
 /** Whether a wildcard covers the service: for ingress gateways, services in the mesh; for terminating gateways, services outside of it. */
 function isCovered(reader: StateReader, kind: GatewayKind, service: string): boolean {
-  if (service === CONTROL_PLANE) return false;
+  if (service === CONSUL_SERVICE) return false;
   const typical = [...reader.find(servicesTable, 'service', foldName(service))].filter((row) => row.Kind === '');
   if (kind === 'terminating-gateway') return typical.some((row) => !row.Connect.Native) || isDestination(reader, service);
   return typical.length > 0 && !isEmpty(reader.find(servicesTable, 'connect', foldName(service)));

@@ -86,7 +86,7 @@ export function wantsNodeMeta(wanted: Readonly<Record<string, string>> | undefin
 }
 
 /** Whether all wanted tags are present, ignoring case. */
-export function hasTags(tags: readonly string[], wanted: readonly string[] | undefined): boolean {
+function hasTags(tags: readonly string[], wanted: readonly string[] | undefined): boolean {
   if (wanted === undefined || wanted.length === 0) return true;
   return wanted.every((tag) => {
     const folded = tag.toLowerCase();

@@ -1,7 +1,7 @@
 import { type HostPort, isObject, joinHostPort } from '@lictor/base';
 import { type CheckServiceNode, isSameName } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
-import { nodeKey, nodesTable, type ServiceRow, servicesTable } from '../state/tables/catalog.ts';
+import { CONSUL_SERVICE, nodeKey, nodesTable, type ServiceRow, servicesTable } from '../state/tables/catalog.ts';
 import type { Acceptor } from '../state/tables/peerings.ts';
 import type { StateReader } from '../state/types.ts';
 import { createCheckLookup } from './instances.ts';
@@ -35,7 +35,7 @@ export function wanAddressOf({ Node, Service }: CheckServiceNode): HostPort {
 
 /** The `grpc_tls` ports of all servers, or of one. */
 export function findServerAddresses(reader: StateReader, node?: string): readonly string[] {
-  return withHealth(reader, reader.find(servicesTable, 'service', 'consul')).flatMap(({ Node, Service }) => {
+  return withHealth(reader, reader.find(servicesTable, 'service', CONSUL_SERVICE)).flatMap(({ Node, Service }) => {
     const port = Number(Service.Meta?.['grpc_tls_port']);
     return port > 0 && (node === undefined || isSameName(node, Node.Node)) ? joinHostPort(Node.Address, port) : [];
   });

@@ -1,12 +1,11 @@
 import type { Usage } from '@lictor/protocol/internal';
-import { nodesTable, servicesTable } from '../state/tables/catalog.ts';
+import { CONSUL_SERVICE, nodesTable, servicesTable } from '../state/tables/catalog.ts';
 import { foldName } from '../state/tables/keys.ts';
 import type { StateReader } from '../state/types.ts';
 
 const NATIVE = 'connect-native';
 /** The kinds of instances in the mesh, in the alphabetical order of Consul's JSON. */
 const MESH_KINDS = ['api-gateway', NATIVE, 'connect-proxy', 'ingress-gateway', 'mesh-gateway', 'terminating-gateway'] as const;
-const CONSUL_SERVICE = 'consul';
 
 /** Counts the nodes, services and instances in the catalog. */
 export function countUsage(reader: StateReader): Usage {

@@ -1,5 +1,5 @@
 import { Body } from './body.ts';
-import { BATCH_BYTES, PART_BYTES, WINDOW_BYTES } from './limits.ts';
+import { BATCH_BYTES, PART_BYTES, type ServerRpcLimits, WINDOW_BYTES } from './limits.ts';
 import type { Kind } from './protocol.ts';
 import { encodeFrame, HEADER_BYTES, type FrameRecord } from './record.ts';
 
@@ -12,12 +12,6 @@ export interface Outgoing {
   isSent: boolean;
   /** Whether the value's call was cancelled, so that it must not be sent. */
   isDropped: boolean;
-}
-
-/** The limits for values that wait to be sent; see `ServerRpcLimits`. */
-export interface SenderLimits {
-  readonly maxShortBytes: number;
-  readonly maxLongBytes: number;
 }
 
 interface LongValue {
@@ -53,7 +47,7 @@ export class RecordSender {
   }
 
   /** Whether the value may be added. Short and long values have separate limits, so that a slow long one does not block short ones. */
-  hasRoomFor(body: Uint8Array | Body, limits: SenderLimits): boolean {
+  hasRoomFor(body: Uint8Array | Body, limits: Pick<ServerRpcLimits, 'maxShortBytes' | 'maxLongBytes'>): boolean {
     return body.length > PART_BYTES ? this.#longBytes <= limits.maxLongBytes : this.#shortBytes <= limits.maxShortBytes;
   }
 

@@ -11,7 +11,7 @@ import {
 } from '@lictor/protocol/internal';
 import { protocolOf } from '../../fsm/config-entries/chain.ts';
 import { readConfigEntry } from '../../fsm/config-entries/write.ts';
-import { meshServiceOf, servicesTable } from '../../state/tables/catalog.ts';
+import { CONSUL_SERVICE, meshServiceOf, servicesTable } from '../../state/tables/catalog.ts';
 import { CHAIN_KINDS, configEntriesTable, objectsOf } from '../../state/tables/config-entries.ts';
 import type { StateReader } from '../../state/types.ts';
 import { isHidden, type ReadContext } from '../acl.ts';
@@ -74,7 +74,7 @@ function* findCallers(reader: StateReader, datacenter: string): Steps<ReadonlyMa
     yield;
     const isGateway = EDGE_KINDS.some((kind) => kind === row.Kind);
     const name = foldName(isGateway || row.Kind === '' ? row.Service : meshServiceOf(row));
-    if (name === '' || name === 'consul') continue;
+    if (name === '' || name === CONSUL_SERVICE) continue;
     const caller = callers.get(name) ?? { upstreams: new Set(), dialsAny: false, isGateway: false };
     callers.set(name, caller);
     const upstreams = isGateway && !caller.isGateway ? findServicesBehind(reader, name) : localUpstreams(row, datacenter);

@@ -19,7 +19,7 @@ import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';
 import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
 import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
-import { checkKey, checksTable, nodeKey, nodesTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
+import { checkKey, checksTable, CONSUL_SERVICE, nodeKey, nodesTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import type { WriteContext, WriteEndpoint } from '../types.ts';
 import { assertNode, assertService } from './shared/validate.ts';
 
@@ -93,7 +93,7 @@ function authorize(body: RegisterBody, skipNodeUpdate: boolean, context: WriteCo
   const { authorizer } = context;
   const { service } = body;
   if (service !== undefined) {
-    if (service.Service !== 'consul') requireAccess(authorizer, 'service', service.Service, 'write');
+    if (service.Service !== CONSUL_SERVICE) requireAccess(authorizer, 'service', service.Service, 'write');
     if (service.Kind === 'connect-proxy') requireAccess(authorizer, 'service', service.Proxy?.DestinationServiceName ?? '', 'write');
   }
   if (!mayWriteAll(authorizer)) authorizeChanges(body, skipNodeUpdate, context);

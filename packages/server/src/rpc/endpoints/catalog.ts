@@ -19,7 +19,7 @@ import type { ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoint, WriteEnd
 import { register } from './catalog-register.ts';
 import { createCentralConfigMerge } from './shared/central-config.ts';
 import { nodeFilter, nodeServiceFilter, serviceInstanceFilter } from './shared/filter.ts';
-import { measure } from './shared/wrappers.ts';
+import { timed } from './shared/wrappers.ts';
 
 const MAX_MANUAL_IPS = 8;
 
@@ -131,8 +131,8 @@ export const catalogReads = {
 } satisfies ReadEndpoints;
 
 export const catalogWrites = {
-  'Catalog.Register': (request, context) => measure(context, 'catalog.register', () => register(request, context)),
-  'Catalog.Deregister': (request, context) => measure(context, 'catalog.deregister', () => deregister(request, context)),
+  'Catalog.Register': timed<'Catalog.Register'>('catalog.register', register),
+  'Catalog.Deregister': timed<'Catalog.Deregister'>('catalog.deregister', deregister),
   /** Assigns further virtual IPs to a service. Transparent proxies route traffic for these addresses to it. */
   'Catalog.AssignManualIps': async ({ service, addresses }, context) => {
     if (addresses.length > MAX_MANUAL_IPS) {

@@ -41,7 +41,7 @@ import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from 
 import { readTrustDomain, requireEnabled } from './connect-ca.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
 import { configEntryFilter } from './shared/filter.ts';
-import { measure } from './shared/wrappers.ts';
+import { timed } from './shared/wrappers.ts';
 
 /** An Enterprise kind. Consul's community edition answers reads of it with an empty result. */
 const SAMENESS_GROUP = 'sameness-group';
@@ -104,8 +104,8 @@ export const configEntryReads = {
 } satisfies ReadEndpoints;
 
 export const configEntryWrites = {
-  'ConfigEntry.Apply': (request, context) => measure(context, 'config_entry.apply', () => apply(request, context)),
-  'ConfigEntry.Delete': (request, context) => measure(context, 'config_entry.delete', () => remove(request, context)),
+  'ConfigEntry.Apply': timed<'ConfigEntry.Apply'>('config_entry.apply', apply),
+  'ConfigEntry.Delete': timed<'ConfigEntry.Delete'>('config_entry.delete', remove),
 } satisfies WriteEndpoints;
 
 /** Parses an entry that the caller wants to write. @throws LictorError when it is invalid, or the caller may not write it */

@@ -37,8 +37,12 @@ export function createOperatorKeyringAsyncReads(keyrings: GossipKeyrings) {
       if (operation !== 'list') logger.info('an operator changes the gossip keys', { operation });
       const secret = new Secret(key);
       const ask = async (pool: PoolKeyring, isWan: boolean): Promise<KeyringReport> => {
-        const { answers, error } = await perform(pool, operation, secret, relays);
-        return report(answers, error, isWan, datacenter);
+        try {
+          const answers = await pool.perform(operation, secret, relays);
+          return report(answers, errorOf(answers), isWan, datacenter);
+        } catch (thrown) {
+          return report(NO_ANSWERS, LictorError.from(thrown).message, isWan, datacenter);
+        }
       };
       const pools = [...(wan && keyrings.wan !== undefined ? [ask(keyrings.wan, true)] : []), ask(keyrings.lan, false)];
       return { index: 1, value: await Promise.all(pools) };
@@ -55,20 +59,6 @@ export function singleServerKeyrings(nodeName: string, datacenter: string): Goss
     },
   });
   return { lan: pool(nodeName), wan: pool(`${nodeName}.${datacenter}`) };
-}
-
-interface Performed {
-  readonly answers: KeyringAnswers;
-  readonly error: string;
-}
-
-async function perform(pool: PoolKeyring, operation: KeyringOperation, key: Secret, relays: number): Promise<Performed> {
-  try {
-    const answers = await pool.perform(operation, key, relays);
-    return { answers, error: errorOf(answers) };
-  } catch (thrown) {
-    return { answers: NO_ANSWERS, error: LictorError.from(thrown).message };
-  }
 }
 
 /** Returns an empty string when all members succeeded. */

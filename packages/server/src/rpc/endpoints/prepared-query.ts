@@ -21,7 +21,7 @@ import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepa
 import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { validateQuery } from './prepared-query-validate.ts';
 import { assertLookupId } from './shared/validate.ts';
-import { applyFailure, measure } from './shared/wrappers.ts';
+import { applyFailure, timed } from './shared/wrappers.ts';
 
 export const preparedQueryReads = {
   'PreparedQuery.Get': (reader, { id }, { authorizer }) => {
@@ -66,9 +66,9 @@ const remove: WriteEndpoint<'PreparedQuery.Delete'> = async ({ id }, context) =>
 };
 
 export const preparedQueryWrites = {
-  'PreparedQuery.Create': (request, context) => measure(context, 'prepared-query.apply', () => create(request, context)),
-  'PreparedQuery.Update': (request, context) => measure(context, 'prepared-query.apply', () => update(request, context)),
-  'PreparedQuery.Delete': (request, context) => measure(context, 'prepared-query.apply', () => remove(request, context)),
+  'PreparedQuery.Create': timed<'PreparedQuery.Create'>('prepared-query.apply', create),
+  'PreparedQuery.Update': timed<'PreparedQuery.Update'>('prepared-query.apply', update),
+  'PreparedQuery.Delete': timed<'PreparedQuery.Delete'>('prepared-query.apply', remove),
 } satisfies WriteEndpoints;
 
 /** Requests from the network can have any type. @throws LictorError `invalid-argument` */

@@ -8,6 +8,7 @@ import {
   type Session,
   type SessionCreateRequest,
 } from '@lictor/protocol/internal';
+import { SERF_HEALTH_CHECK_ID } from '../../fsm/catalog/nodes.ts';
 import { SESSION_CREATE, SESSION_DESTROY, type SessionFields } from '../../fsm/commands/session.ts';
 import { isHidden, visible } from '../../queries/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
@@ -18,7 +19,6 @@ import { applyFailure, measure } from './shared/wrappers.ts';
 /** The longest TTL that Consul accepts. */
 export const SESSION_TTL_MAX_MS = 24 * 3600_000;
 const DEFAULT_LOCK_DELAY_MS = 15_000;
-const SERF_HEALTH = 'serfHealth';
 /** The API accepts LockDelay as a number of nanoseconds; Consul interprets numbers below 1000 as seconds. */
 const LOCK_DELAY_SECONDS_BELOW_MS = 1e-3;
 
@@ -119,6 +119,6 @@ function lockDelayMs(asked: number | undefined): number {
  */
 function nodeChecks(request: SessionCreateRequest): string[] {
   const { Checks, NodeChecks } = request;
-  if (Checks === undefined && NodeChecks === undefined) return [SERF_HEALTH];
+  if (Checks === undefined && NodeChecks === undefined) return [SERF_HEALTH_CHECK_ID];
   return [...new Set([...(NodeChecks ?? []), ...(Checks ?? [])])];
 }

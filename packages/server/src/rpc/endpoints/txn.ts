@@ -84,7 +84,7 @@ type OperationOf<Kind extends string> = Extract<TxnOperation, { readonly [K in K
 function checkService({ Verb, Node, Service }: OperationOf<'Service'>, authorizer: Authorizer, reader: StateReader): void {
   if (!requireCatalogVerb('service', Verb)) return;
   // Removals must contain a valid service, too, as in Consul.
-  if (Verb !== 'get') assertService(Service);
+  assertService(Service);
   requireAccess(authorizer, 'service', Service.Service, 'write');
   if (Service.Kind === 'connect-proxy') requireAccess(authorizer, 'service', Service.Proxy.DestinationServiceName, 'write');
   const existing = reader.peek(servicesTable, serviceKey(Node, Service.ID));

@@ -35,6 +35,9 @@ export function nodeKey(node: string): string {
   return rowKey(node);
 }
 
+/** The service under which the servers are registered. */
+export const CONSUL_SERVICE = 'consul';
+
 /** A service instance with the name of its node. It extends `NodeService`, so queries return rows without copying them. */
 export interface ServiceRow extends NodeService {
   readonly Node: string;

@@ -7,7 +7,8 @@ import { LictorError, type NodeService, rejected } from '@lictor/protocol/intern
  */
 export function assertNode(node: { readonly Node: string; readonly ID: string }): void {
   if (node.Node === '') throw rejected('Must provide node');
-  if (node.ID !== '') assertUuid(node.ID, 'Bad node ID: ');
+  const problem = node.ID === '' ? undefined : uuidProblem(node.ID);
+  if (problem !== undefined) throw rejected(`Bad node ID: ${problem}`);
 }
 
 /**
@@ -29,12 +30,7 @@ export function assertService(service: NodeService): void {
 const LENGTH = 36;
 const DASHES: readonly number[] = [8, 13, 18, 23];
 
-/** @throws LictorError `rejected` with `prefix` and the reason of Consul's UUID parser */
-export function assertUuid(text: string, prefix: string): void {
-  const reason = uuidProblem(text);
-  if (reason !== undefined) throw rejected(prefix + reason);
-}
-
+/** Returns why the text is not a UUID, in the words of Consul's parser. */
 function uuidProblem(text: string): string | undefined {
   if (text.length !== LENGTH) return 'uuid string is wrong length';
   if (DASHES.some((position) => text[position] !== '-')) return 'uuid is improperly formatted';
