@@ -1,9 +1,11 @@
 import type { Clock, Steps } from '@lictor/base';
 import { SliceQueue } from '@lictor/base/system';
+import { BOOTSTRAP_KEY } from '../fsm/commands/acl.ts';
 import { createMeta, packArchive, type SnapshotMeta } from '../fsm/snapshot/archive.ts';
 import { encodeSnapshot } from '../fsm/snapshot/encode.ts';
 import { BUFFERED_STATE_BYTES } from '../fsm/snapshot/format.ts';
 import type { StateSnapshot, StateStore } from '../state/store.ts';
+import { createTableState, type TableState } from '../state/table-state.ts';
 import { restoreChunksTable, systemMetadataTable } from '../state/tables/system.ts';
 import type { Consensus } from './types.ts';
 
@@ -13,16 +15,26 @@ export interface Backup {
   readonly archive: AsyncIterable<Uint8Array>;
 }
 
-/** A backup may be restored into another cluster, whose servers are older, so it has no system metadata such as the feature level. */
-const LEFT_OUT: ReadonlySet<string> = new Set([systemMetadataTable.name, restoreChunksTable.name]);
-
 /** Packs this server's present state into an archive that `snapshot restore` takes. */
 export async function createBackup(store: StateStore, consensus: Pick<Consensus, 'term' | 'configuration'>, clock: Clock): Promise<Backup> {
   const { appliedIndex, tables } = store.snapshot();
-  const snapshot = { appliedIndex, tables: new Map([...tables].filter(([name]) => !LEFT_OUT.has(name))) };
+  const snapshot = { appliedIndex, tables: tablesToBackUp(tables) };
   const { size, slices } = await new SliceQueue(clock).runNow(measure(snapshot));
   const meta = createMeta(appliedIndex, consensus.term, clock.now(), size, consensus.configuration());
   return { meta, archive: packArchive(meta, { size, slices }, clock) };
+}
+
+/**
+ * A backup may be restored into another cluster, whose servers are older, so it has no system metadata such as the feature level. It keeps
+ * only the record of the ACL bootstrap, without which any caller of that cluster could get a management token.
+ */
+function tablesToBackUp(all: ReadonlyMap<string, TableState>): ReadonlyMap<string, TableState> {
+  const bootstrap = all.get(systemMetadataTable.name)?.rows.get(BOOTSTRAP_KEY);
+  const metadata = { ...createTableState(systemMetadataTable), index: bootstrap?.ModifyIndex ?? 0 };
+  if (bootstrap !== undefined) metadata.rows.set(BOOTSTRAP_KEY, bootstrap);
+  const tables = new Map(all).set(systemMetadataTable.name, metadata);
+  tables.delete(restoreChunksTable.name);
+  return tables;
 }
 
 /** An archive states the size before the state. So a long state is encoded twice, which needs neither memory nor room on a disk. */

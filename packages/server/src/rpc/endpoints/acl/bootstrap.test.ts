@@ -41,6 +41,15 @@ describe('ACL.Bootstrap', () => {
     expect(JSON.stringify(server.logger.lines)).not.toContain(SECRET);
   });
 
+  it('stays used up when a backup is restored before ACLs are enabled', async () => {
+    const archive = await (await start()).call('Snapshot.Save', {});
+    await server.stop();
+    await (await start({ acl: null, dataDir })).call('Snapshot.Restore', { archive });
+    await server.stop();
+    await start({ dataDir });
+    await expect(bootstrap()).rejects.toThrow('no longer allowed');
+  });
+
   it.each([
     ['a shell', (index: number) => `${index}\n`],
     ['Notepad', (index: number) => `\uFEFF${index} \r\n`],
