@@ -167,6 +167,16 @@ describe('a server that has lost all others', () => {
     expect(await until(async () => (await listPeers(survivor)).length === 3, 'three peers')).toBe(true);
     for (const server of lost) await until(async () => (await readKey(server, 'kept', 'stale')) === 'yes', `${server.name} has it all`);
   });
+
+  it('continues alone a second time, with the same peers.json', async () => {
+    const [survivor] = cluster.servers as [ClusterServer];
+    await Promise.all(cluster.servers.map((server) => server.kill()));
+    expect(await survivor.lictor('operator', 'recover', '-yes', survivor.dataDir)).toMatchObject({ code: 0 });
+    await survivor.start();
+    await cluster.agreed([survivor]);
+    expect((await listPeers(survivor)).map(({ node }) => node)).toEqual([survivor.name]);
+    expect(await readKey(survivor, 'after')).toBe('goes on');
+  });
 });
 
 describe('a server of another cluster', () => {

@@ -1,7 +1,16 @@
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
-import type { LogStore, SnapshotStore } from '@lictor/raft/internal';
+import {
+  decodeMembership,
+  EMPTY_MEMBERSHIP,
+  type Entry,
+  type LogStore,
+  type Membership,
+  type SnapshotStore,
+  type StoredSnapshot,
+} from '@lictor/raft/internal';
 import { parsePeers, PEERS_FILE } from './peers-file.ts';
 import type { Identity, RaftDirectory } from './raft-directory.ts';
 import type { RaftStateMachine } from './state-machine.ts';
@@ -33,13 +42,14 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   const text = await directory.read(PEERS_FILE);
   if (text === undefined) return undefined;
   const recovery = hash('sha256', text);
-  if (recovery === identity.recovery) {
-    await directory.rename(PEERS_FILE, DONE);
-    return identity.clusterId;
-  }
   const membership = parsePeers(text);
   const { hardState, entries } = await log.load();
   const latest = await snapshots.latest();
+  // A crash can leave an applied file behind. But a cluster that has grown since may need the same file again.
+  if (recovery === identity.recovery && isDeepStrictEqual(newestMembership(entries, latest), membership)) {
+    await directory.rename(PEERS_FILE, DONE);
+    return identity.clusterId;
+  }
   if (latest !== undefined) await machine.restore(latest.state());
   const snapshotIndex = latest?.meta.index ?? 0;
   const tail = entries.filter((entry) => entry.index > snapshotIndex);
@@ -65,4 +75,9 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   }
   logger.warn('applied peers.json: the cluster has a new membership', { servers: membership.voters.join(', '), index: last.index });
   return recoveredId;
+}
+
+export function newestMembership(entries: readonly Entry[], snapshot: StoredSnapshot | undefined): Membership {
+  const entry = entries.findLast(({ kind }) => kind === 'membership');
+  return entry === undefined ? (snapshot?.meta.membership ?? EMPTY_MEMBERSHIP) : decodeMembership(entry.data);
 }

@@ -108,4 +108,16 @@ describe('the data directory of a stopped server', () => {
     expect([after.hasPeersFile, after.clusterId === survivor.clusterId]).toEqual([false, false]);
     expect(after.snapshot.index).toBeGreaterThanOrEqual(survivor.last.index);
   });
+
+  it("keeps the cluster's id when a crash has left an applied peers.json behind", async () => {
+    const restartWithPeers = async (): Promise<string> => {
+      await writePeers(dataDir, [{ id: ID, address: '127.0.0.1:8300' }]);
+      await start();
+      await stop();
+      return (await inspectDataDir(dataDir, silentLogger)).clusterId;
+    };
+    await start();
+    await stop();
+    expect(await restartWithPeers()).toBe(await restartWithPeers());
+  });
 });

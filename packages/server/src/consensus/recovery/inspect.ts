@@ -3,20 +3,18 @@ import { join } from 'node:path';
 import { type Logger, messageOf } from '@lictor/base';
 import { LictorError, rejected } from '@lictor/protocol/internal';
 import {
-  decodeMembership,
   DiskLogStore,
   EMPTY_MEMBERSHIP,
-  type Entry,
   FileSnapshotStore,
   levelDisk,
   type Membership,
   type SnapshotFiles,
   type StoredLog,
-  type StoredSnapshot,
   systemFiles,
 } from '@lictor/raft/internal';
 import { PEERS_FILE } from '../peers-file.ts';
 import { type Identity, readIdentity } from '../raft-directory.ts';
+import { newestMembership } from '../recover-peers.ts';
 import { warnOfTornWrite } from '../storage.ts';
 
 /**
@@ -92,11 +90,6 @@ function isLocked(thrown: unknown): boolean {
     if ('code' in error && error.code === 'LEVEL_LOCKED') return true;
   }
   return false;
-}
-
-function newestMembership(entries: readonly Entry[], snapshot: StoredSnapshot | undefined): Membership {
-  const entry = entries.findLast(({ kind }) => kind === 'membership');
-  return entry === undefined ? (snapshot?.meta.membership ?? EMPTY_MEMBERSHIP) : decodeMembership(entry.data);
 }
 
 function positionOf({ index, term }: LogPosition): LogPosition {
