@@ -75,7 +75,8 @@ export async function establishPeering(request: PeeringEstablishRequest, context
   checkTrustDomainIsFree(context.store.reader(), settings.Name, token.cluster);
   const used = hashSecret(token.secret.reveal());
   const isWorking = before?.State === 'ESTABLISHING' || before?.State === 'ACTIVE';
-  if (isWorking && before.Acceptor !== null && establishmentOf(before.ID, context) === used) {
+  const usedBefore = establishmentOf(settings.ID, context);
+  if (isWorking && before.Acceptor !== null && usedBefore === used) {
     return commit(context, 'peering.write', { settings: { ...settings, Acceptor: before.Acceptor }, establishment: used });
   }
   // The peering is written first, because our mesh gateways take the route to the peer from it.
@@ -84,7 +85,7 @@ export async function establishPeering(request: PeeringEstablishRequest, context
     const stream = await exchangeSecret(token, context, signal);
     await commit(context, 'peering.bind', { id: settings.ID, establishment: '', stream, peer: token.cluster });
   } catch (error) {
-    if (!signal.aborted) await undoWrite(settings.ID, before, context);
+    if (!signal.aborted) await undoWrite(settings.ID, before, usedBefore, context);
     throw error;
   }
   await commit(context, 'peering.write', { settings, establishment: used });
@@ -187,11 +188,11 @@ async function exchangeSecret(token: PeeringToken, context: PeeringContext, lead
   }
 }
 
-async function undoWrite(id: string, before: PeeringRow | undefined, context: PeeringContext): Promise<void> {
+async function undoWrite(id: string, before: PeeringRow | undefined, establishment: string, context: PeeringContext): Promise<void> {
   if (before === undefined) {
     await commit(context, 'peering.state', { id, state: 'DELETING' });
     return commit(context, 'peering.remove', { id });
   }
-  await commit(context, 'peering.write', { settings: before, establishment: '' });
+  await commit(context, 'peering.write', { settings: before, establishment });
   if (before.State === 'TERMINATED') await commit(context, 'peering.state', { id, state: 'TERMINATED' });
 }

@@ -68,6 +68,15 @@ describe('a peering token', () => {
     expect(await west.peering('east')).toEqual({ ...before, ModifyIndex: expect.any(Number) });
   });
 
+  it('can be repeated after an attempt with an outdated one', async () => {
+    const [outdated, token] = [await east.tokenFor('west'), await east.tokenFor('west')];
+    await west.establish('east', token);
+    await untilStates('ACTIVE', 'ACTIVE');
+    await expect(west.establish('east', outdated)).rejects.toThrow('invalid peering establishment secret');
+    await untilStates('ACTIVE', 'ACTIVE');
+    await west.establish('east', token);
+  });
+
   it('admits only one of two clusters that use it at the same time', async () => {
     const [token, north] = [await east.tokenFor('west'), await peers.add('north')];
     const outcomes = await Promise.allSettled([west.establish('east', token), north.establish('east', token)]);

@@ -33,7 +33,7 @@ export function createOperatorKeyringAsyncReads(keyrings: GossipKeyrings) {
   return {
     'Operator.Keyring': async ({ operation, key, relays, wan }, { datacenter, logger }) => {
       if (!Number.isInteger(relays) || relays < 0 || relays > MAX_RELAYS)
-        throw new LictorError('invalid-argument', 'unknown operation on gossip keys');
+        throw new LictorError('invalid-argument', `the relay factor must be between 0 and ${MAX_RELAYS}`);
       if (operation !== 'list') logger.info('an operator changes the gossip keys', { operation });
       const secret = new Secret(key);
       const ask = async (pool: PoolKeyring, isWan: boolean): Promise<KeyringReport> => {
