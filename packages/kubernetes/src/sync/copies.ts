@@ -18,7 +18,7 @@ const NAMESPACE_META = 'external-k8s-ns';
 const FAILURE = 'Kubernetes health checks failing';
 
 /** A Service that is copied into the catalog. */
-export interface Original {
+export interface SourceService {
   readonly namespace: string;
   readonly options: CopyOptions;
   readonly targets: readonly ServiceTarget[];
@@ -39,11 +39,11 @@ export type CopyChange = readonly TxnOperationRequest[];
  * Returns the changes that give one name of the catalog exactly the instances of its originals, besides those of other clusters and of
  * people. Removals come last, so that a service is never empty in between. Each write of an instance fails when another has come first.
  */
-export function* copyChangesOf(originals: readonly Original[], stored: readonly StoredCopy[], owner: CopyOwner): Steps<CopyChange[]> {
+export function* copyChangesOf(sources: readonly SourceService[], stored: readonly StoredCopy[], owner: CopyOwner): Steps<CopyChange[]> {
   const byId = new Map(stored.map((entry) => [foldName(entry.Service.ID), entry]));
   const kept = new Set<string>();
   const changes: CopyChange[] = [];
-  for (const original of originals) {
+  for (const original of sources) {
     for (const target of original.targets) {
       yield;
       const id = chooseId(original, target, (candidate) => byId.get(foldName(candidate))?.Service, owner);
@@ -81,7 +81,7 @@ export function* batchesOf(changes: readonly CopyChange[]): Generator<TxnOperati
  * keeps it.
  */
 function chooseId(
-  original: Original,
+  original: SourceService,
   target: ServiceTarget,
   find: (id: string) => NodeService | undefined,
   owner: CopyOwner,
@@ -100,13 +100,13 @@ function isOwn({ Meta }: NodeService, { clusterId }: CopyOwner): boolean {
 }
 
 /** Whether consul-k8s, which records no cluster, has written this very instance. */
-function isInherited({ Meta, Address }: NodeService, { namespace }: Original, { address }: ServiceTarget): boolean {
+function isInherited({ Meta, Address }: NodeService, { namespace }: SourceService, { address }: ServiceTarget): boolean {
   return Meta?.[NAMESPACE_META] === namespace && Meta[CLUSTER_META] === undefined && Address === address;
 }
 
 function write(
   id: string,
-  { namespace, options }: Original,
+  { namespace, options }: SourceService,
   target: ServiceTarget,
   before: StoredCopy | undefined,
   owner: CopyOwner,

@@ -6,8 +6,8 @@ import { WorkQueue } from '../api/work-queue.ts';
 import { transact } from '../common/catalog-txn.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
-import { batchesOf, copyChangesOf, type CopyOwner, type Original, SOURCE_META, type StoredCopy } from './copies.ts';
-import { Originals } from './originals.ts';
+import { batchesOf, copyChangesOf, type CopyOwner, type SourceService, SOURCE_META, type StoredCopy } from './copies.ts';
+import { SourceServices } from './source-services.ts';
 
 /** A row of the catalog, with the name of its service. */
 type Row = readonly [name: string, modifyIndex: number];
@@ -28,7 +28,7 @@ export class CatalogCopier {
   readonly #owner: CopyOwner;
   readonly #queue: WorkQueue;
   readonly #slices: SliceQueue;
-  readonly #originals: Originals;
+  readonly #sources: SourceServices;
   readonly #instanceVersions = new Versions();
   readonly #checkVersions = new Versions();
   /** It is undefined until both sides have answered, and so long nothing is written. */
@@ -39,17 +39,17 @@ export class CatalogCopier {
     this.#owner = { node: context.settings.syncCatalog.consulNodeName, clusterId };
     this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
     this.#slices = new SliceQueue(context.clock);
-    this.#originals = new Originals(context, (name) => this.#meshNames && this.#queue.add(name));
+    this.#sources = new SourceServices(context, (name) => this.#meshNames && this.#queue.add(name));
   }
 
   /** Runs until the signal aborts. */
   async run(): Promise<void> {
-    await this.#originals.synced;
+    await this.#sources.synced;
     const meshNames = followMeshNames(this.#context);
     const first = await meshNames.next();
     if (first.done === true) return;
     this.#meshNames = first.value;
-    this.#addAll(this.#originals.names());
+    this.#addAll(this.#sources.names());
     await Promise.all([this.#followMesh(meshNames), this.#followInstances(), this.#followChecks()]);
   }
 
@@ -57,7 +57,7 @@ export class CatalogCopier {
     for await (const names of meshNames) {
       const changed = names.symmetricDifference(this.#meshNames ?? new Set<string>());
       this.#meshNames = names;
-      this.#addAll([...changed].filter((name) => this.#originals.has(name)));
+      this.#addAll([...changed].filter((name) => this.#sources.has(name)));
     }
   }
 
@@ -86,7 +86,7 @@ export class CatalogCopier {
   async #reconcile(name: string): Promise<void> {
     const { servers, signal } = this.#context;
     const stored = await this.#read(name);
-    const changes = await this.#slices.run(copyChangesOf(this.#originalsOutsideOfMesh(name), stored, this.#owner), signal);
+    const changes = await this.#slices.run(copyChangesOf(this.#sourcesOutsideOfMesh(name), stored, this.#owner), signal);
     if (changes.length === 0) return;
     if (stored.length === 0) {
       const node = { Node: this.#owner.node, Address: NODE_ADDRESS, NodeMeta: SOURCE_META, SkipNodeUpdate: true };
@@ -114,11 +114,11 @@ export class CatalogCopier {
   }
 
   /** Callers that find a service by DNS would otherwise get addresses that bypass its sidecars, or get each pod twice. */
-  #originalsOutsideOfMesh(name: string): readonly Original[] {
-    const originals = this.#originals.named(name);
-    if (this.#meshNames?.has(name) !== true) return originals;
+  #sourcesOutsideOfMesh(name: string): readonly SourceService[] {
+    const sources = this.#sources.named(name);
+    if (this.#meshNames?.has(name) !== true) return sources;
     const message = `${name} is a service of the mesh, so this Service is not copied: set another service-name, or service-sync to false`;
-    for (const { service } of originals) this.#context.events.warn(SERVICES, service, 'NameInMesh', message);
+    for (const { service } of sources) this.#context.events.warn(SERVICES, service, 'NameInMesh', message);
     return [];
   }
 }

@@ -6,7 +6,7 @@ import type { ControllerContext } from '../common/context.ts';
 import { SetIndex } from '../common/set-index.ts';
 import { serviceKeyOf } from '../pods/objects.ts';
 import { type CopyOptions, parseService } from './annotations.ts';
-import type { Original } from './copies.ts';
+import type { SourceService } from './copies.ts';
 import { targetsOf } from './targets.ts';
 
 interface Copied {
@@ -15,7 +15,7 @@ interface Copied {
 }
 
 /** The Services that are copied, by their names in the catalog. Those names are in small letters here, because the catalog ignores case. */
-export class Originals {
+export class SourceServices {
   /** Resolves when all objects are known. Until then an absence means nothing. */
   readonly synced: Promise<unknown>;
   readonly #context: ControllerContext;
@@ -52,7 +52,7 @@ export class Originals {
   }
 
   /** The order of Services and slices is fixed, so that the same one always wins an address that two of them have. */
-  named(name: string): (Original & Copied)[] {
+  named(name: string): (SourceService & Copied)[] {
     const { nodePortSyncType } = this.#context.settings.syncCatalog;
     const nodeNamed = (nodeName: string): KubeNode | undefined => this.#nodes.get({ name: nodeName });
     return sortedByKey(this.#copiedByName.get(name), ({ service }) => service).map(({ service, options }) => {
