@@ -11,6 +11,7 @@ import { canRunMachines, Machines } from './support/machines.ts';
 const SERVERS = ['s1', 's2', 's3'];
 const CONFIG = JSON.stringify({
   server: true,
+  data_dir: '/var/lib/lictor',
   bootstrap_expect: 3,
   retry_join: ['10.0.0.1', '10.0.0.2', '10.0.0.3'],
   performance: { raft_multiplier: 1 },
