@@ -22,6 +22,9 @@ export interface ProbeContext {
 
 const MACHINE_TLS = new CheckTls();
 
+/** The port of a gRPC target that names none. */
+export const DEFAULT_GRPC_PORT = 443;
+
 /** The timeout of network probes. */
 const DEFAULT_TIMEOUT_MS = 10_000;
 /** The timeout of scripts and service managers. */

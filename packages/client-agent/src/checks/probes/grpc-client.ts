@@ -3,11 +3,10 @@ import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type ChannelOptions, Client } from '@grpc/grpc-js';
 import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { proxyAuthorization, webProxyFor } from '@lictor/base/system';
-import { type ProbeContext, probeTlsOptions } from './context.ts';
+import { DEFAULT_GRPC_PORT, type ProbeContext, probeTlsOptions } from './context.ts';
 
 /** The limit of a reply. A regular health reply has two bytes. */
 const MAX_REPLY_BYTES = 4096;
-const HTTPS_PORT = 443;
 
 type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 
@@ -17,7 +16,7 @@ type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
  * @throws Error when that proxy's address is invalid
  */
 export async function createProbeClient(context: ProbeContext, address: string, dialled: string): Promise<Client> {
-  const { host } = parseHostPortOr(address, HTTPS_PORT);
+  const { host } = parseHostPortOr(address, DEFAULT_GRPC_PORT);
   const credentials = context.definition.GRPCUseTLS
     ? new ProbeCredentials(await probeTlsOptions(context, host))
     : ChannelCredentials.createInsecure();

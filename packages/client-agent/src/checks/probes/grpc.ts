@@ -1,7 +1,7 @@
 import type { Client } from '@grpc/grpc-js';
-import { joinHostPort, parseHostPort } from '@lictor/base';
+import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import type { Probe, ProbeResult } from '../runner.ts';
-import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
+import { DEFAULT_GRPC_PORT, type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
 import { resolveAllowed } from './lookup.ts';
 
@@ -39,10 +39,9 @@ export function createGrpcProbe(context: ProbeContext): Probe {
   };
 }
 
-/** Resolves the host in `host:port`. */
+/** Resolves the host in `host[:port]`. */
 async function resolveTarget(address: string): Promise<string> {
-  const target = parseHostPort(address);
-  if (target === undefined) return address;
+  const target = parseHostPortOr(address, DEFAULT_GRPC_PORT);
   const host = await resolveAllowed(target.host);
   return joinHostPort(host, target.port);
 }

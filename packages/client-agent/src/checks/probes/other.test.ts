@@ -163,6 +163,12 @@ describe('CVE-2022-29153: check_refuse_link_local refuses link-local targets', (
     expect([udp.output, grpc.output]).toEqual([expect.stringContaining('link-local'), expect.stringContaining('link-local')]);
   });
 
+  it.each(['169.254.1.1', '[fe80::1]/web'])('%s, a gRPC target without a port', async (grpc) => {
+    forbidConnections();
+    const { output } = await createGrpcProbe(probeContext({ grpc, interval: '1s', timeout: '200ms' }, refuse))(NEVER);
+    expect(output).toContain('link-local');
+  });
+
   it('other targets are allowed, also by name', async () => {
     const port = await portOf(createServer((socket) => socket.on('error', () => undefined)));
     const result = await createGrpcProbe(probeContext({ grpc: `localhost:${port}`, interval: '1s', timeout: '200ms' }, refuse))(NEVER);
