@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
+import { checkOf } from '../checks/testing/definitions.ts';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 
 const API = { token: NO_TOKEN, source: 'api' } as const;
@@ -314,5 +315,18 @@ describe('the effective service', () => {
   it('is unknown for a service that is not there', async () => {
     const { agent } = await start();
     expect(await agent.services.effective('nope', NO_TOKEN)).toBeUndefined();
+  });
+});
+
+describe('replacing the checks of a service', () => {
+  it.each([
+    ['a reload keeps', 'config', ['_service_maintenance:web', 'extra']],
+    ['the API drops', 'api', []],
+  ] as const)('%s maintenance mode and the checks that the API has added', async (_title, source, kept) => {
+    const { agent } = await start({ services: [serviceOf({ name: 'web', port: 1, check: { ttl: '1h' } })] });
+    await agent.services.setMaintenance('web', true, '', NO_TOKEN);
+    await agent.checks.register(checkOf({ name: 'extra', service_id: 'web', ttl: '1h' }), API);
+    await agent.services.register(serviceOf({ name: 'web', port: 2 }), { token: NO_TOKEN, source, replaceExistingChecks: true });
+    expect([...agent.checks.list().keys()]).toEqual(kept);
   });
 });

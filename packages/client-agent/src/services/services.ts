@@ -113,7 +113,9 @@ export class ServiceRegistry implements LocalServices {
   #put({ service: normalised, checks }: NormalisedService, options: RegisterOptions): void {
     const { state, store } = this.#deps;
     const service = withFamilyAddresses(normalised);
-    const existing = new Set(state.checksOf(service.ID).map(({ check }) => check.CheckID));
+    // A reload replaces only the checks of configuration files, so that it does not end maintenance mode or drop checks of the API.
+    const replaceable = state.checksOf(service.ID).filter(({ source }) => options.source === 'api' || source === 'config');
+    const existing = new Set(replaceable.map(({ check }) => check.CheckID));
     state.putService(service, options.token, options.source);
     if (options.source === 'api') store.saveService({ service, token: options.token.reveal() });
     else store.removeService(service.ID);
