@@ -32,11 +32,20 @@ describe('the schedule of anti-entropy', () => {
 
   it('syncs a change at once, and changes during a sync right after it', () => {
     const schedule = started();
-    schedule.done(0);
+    const { wakeAtMs = 0 } = schedule.done(0);
     expect(schedule.dirty()).toEqual({ run: 'partial' });
     expect(schedule.dirty()).toEqual({});
-    expect(schedule.done(10, 60_000)).toEqual({ run: 'partial' });
-    expect(schedule.done(20, 60_000)).toEqual({ wakeAtMs: 60_000 });
+    expect(schedule.done(10)).toEqual({ run: 'partial' });
+    expect(schedule.done(20)).toEqual({ wakeAtMs });
+  });
+
+  it('runs one full sync when it is due, although changes never pause', () => {
+    const schedule = started();
+    const runs = [0, 1, 2 * FULL_SYNC_INTERVAL_MS, 2 * FULL_SYNC_INTERVAL_MS + 1, 2 * FULL_SYNC_INTERVAL_MS + 2].map((nowMs) => {
+      schedule.dirty();
+      return schedule.done(nowMs).run;
+    });
+    expect(runs).toEqual(['partial', 'partial', 'full', 'partial', 'partial']);
   });
 
   it('retries a failure with a full sync after 15 to 30 seconds, regardless of changes', () => {

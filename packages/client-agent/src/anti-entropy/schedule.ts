@@ -13,13 +13,13 @@ export type SyncKind = 'full' | 'partial';
  * When the agent syncs with the catalog.
  *
  * - `stopped`
- * - `idle`: the catalog is up to date; the next full sync is at `fullAtMs`
+ * - `idle`: the catalog is up to date
  * - `syncing`: `isDirty` when something changed during the sync
  * - `retrying`: the last sync failed; a full one follows at `retryAtMs`
  */
 export type SyncState =
   | { readonly kind: 'stopped' }
-  | { readonly kind: 'idle'; readonly fullAtMs: number }
+  | { readonly kind: 'idle' }
   | { readonly kind: 'syncing'; readonly sync: SyncKind; readonly isDirty: boolean }
   | { readonly kind: 'retrying'; readonly retryAtMs: number };
 
@@ -37,6 +37,7 @@ export class SyncSchedule {
   readonly #clusterSize: () => number;
   #state: SyncState = { kind: 'stopped' };
   #isFullWanted = false;
+  #fullAtMs = 0;
 
   constructor(random: Random, clusterSize: () => number) {
     this.#random = random;
@@ -74,16 +75,17 @@ export class SyncSchedule {
   due(nowMs: number): SyncEffects {
     const state = this.#state;
     if (state.kind === 'retrying' && nowMs >= state.retryAtMs) return this.#run('full');
-    return state.kind === 'idle' && nowMs >= state.fullAtMs ? this.#run('full') : NOTHING;
+    return state.kind === 'idle' && nowMs >= this.#fullAtMs ? this.#run('full') : NOTHING;
   }
 
-  done(nowMs: number, fullAtMs?: number): SyncEffects {
+  done(nowMs: number): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
     if (this.#isFullWanted) return this.#run('full');
     const { sync, isDirty } = this.#state;
-    const nextFullAtMs = sync === 'full' || fullAtMs === undefined ? nowMs + this.#fullIntervalMs() : fullAtMs;
-    this.#state = { kind: 'idle', fullAtMs: nextFullAtMs };
-    return isDirty ? this.#run('partial') : { wakeAtMs: nextFullAtMs };
+    if (sync === 'full') this.#fullAtMs = nowMs + this.#fullIntervalMs();
+    if (isDirty) return this.#run(nowMs >= this.#fullAtMs ? 'full' : 'partial');
+    this.#state = { kind: 'idle' };
+    return { wakeAtMs: this.#fullAtMs };
   }
 
   failed(nowMs: number, error: unknown): SyncEffects {

@@ -30,7 +30,6 @@ export class Syncer {
   readonly #schedule: SyncSchedule;
   readonly #stopped = new AbortController();
   #timer: Timer | undefined;
-  #fullAtMs: number | undefined;
   #isSyncScheduled = false;
   #unsubscribe: (() => void) | undefined;
   /** The callers that wait for the running sync, and those that wait for the next one. */
@@ -106,7 +105,6 @@ export class Syncer {
   #apply(effects: SyncEffects): void {
     const { clock } = this.#deps;
     if (effects.wakeAtMs !== undefined) {
-      if (this.#schedule.state.kind === 'idle') this.#fullAtMs = effects.wakeAtMs;
       this.#timer?.cancel();
       this.#timer = clock.setTimer(effects.wakeAtMs - clock.monotonic(), () => this.#apply(this.#schedule.due(clock.monotonic())));
     }
@@ -134,7 +132,7 @@ export class Syncer {
       this.#lastOutcome = { deniedWrites: this.#denied.length };
       if (this.#denied.length > 0) this.#retryDenied();
       else this.#denialRetries = 0;
-      const effects = this.#schedule.done(clock.monotonic(), kind === 'full' ? undefined : this.#fullAtMs);
+      const effects = this.#schedule.done(clock.monotonic());
       this.#release();
       this.#apply(effects);
     } catch (error) {
