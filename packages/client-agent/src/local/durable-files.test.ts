@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -48,6 +48,15 @@ describe('durable files', () => {
     expect(files.peek(file)).toBeNull();
     await files.settled();
     expect(files.peek(file)).toBeUndefined();
+  });
+
+  it('finish the other writes of a failed batch, so that none overlaps with the next batch', async () => {
+    const files = new DurableFiles();
+    mkdirSync(join(folder, 'blocked.tmp'));
+    files.put(join(folder, 'blocked'), 'no');
+    files.put(join(folder, 'ok'), 'yes');
+    await expect(files.settled()).rejects.toThrow('EISDIR');
+    expect(readdirSync(folder)).toEqual(['blocked.tmp', 'ok']);
   });
 
   it('report a failed write, and continue with the next batch', async () => {

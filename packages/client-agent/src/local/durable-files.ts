@@ -73,7 +73,9 @@ async function writeAll(files: ReadonlyMap<string, string | null>): Promise<void
       else await replace(file, text);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(CONCURRENCY, changes.length) }, work));
+  // A failed batch waits for its other writes, because the next batch may use the same temporary files.
+  const results = await Promise.allSettled(Array.from({ length: Math.min(CONCURRENCY, changes.length) }, work));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
   for (const folder of folders) await syncFolder(folder);
 }
 
