@@ -13,6 +13,7 @@ export * from './edge-gateway.ts';
 export * from './intention.ts';
 export * from './internal.ts';
 export * from './kv.ts';
+export * from './names.ts';
 export * from './peering.ts';
 export * from './prepared-query.ts';
 export type * from './proxy-report.ts';
