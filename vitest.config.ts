@@ -20,6 +20,7 @@ const FIRST = [
   'test/ui/walk.long',
   'test/ui/',
   'docs/install.long',
+  'test/release/',
   'rolling-upgrade.long',
   'connect/rotation.long',
   'differential.long',
