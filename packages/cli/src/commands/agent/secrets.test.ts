@@ -65,6 +65,7 @@ describe('secrets in files', { timeout: 60_000 }, () => {
       encrypt = { file = "gossip" }
       retry_join = [{ file = "join" }]
       retry_interval = "200ms"
+      check_update_interval = "0s"
       acl { tokens { agent_recovery = $ default = { file = "management" } } }
       service { name = "web" check { http = "${url}/check" interval = "1s" header { Authorization = $ } } }
       check { name = "login" http = { file = "url" } interval = "1s" }

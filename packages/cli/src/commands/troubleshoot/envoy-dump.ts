@@ -6,7 +6,7 @@ export interface ConfigDump {
     readonly bootstrap?: { readonly node?: { readonly id?: string } };
     readonly dynamic_listeners?: readonly { readonly active_state?: { readonly listener?: Listener } }[];
     readonly dynamic_route_configs?: readonly { readonly route_config?: RouteConfig }[];
-    readonly dynamic_active_clusters?: readonly { readonly cluster?: Cluster }[];
+    readonly dynamic_active_clusters?: readonly { readonly cluster?: EnvoyCluster }[];
   }[];
 }
 
@@ -52,7 +52,7 @@ interface ClusterChoice {
   readonly weighted_clusters?: { readonly clusters?: readonly { readonly name: string }[] };
 }
 
-export interface Cluster {
+export interface EnvoyCluster {
   readonly name: string;
   readonly type?: string;
   /** An aggregate cluster lists the clusters to which it fails over. */
@@ -78,7 +78,7 @@ export function isConfigDump(value: unknown): value is ConfigDump {
   return isObject(value) && Array.isArray(value.configs) && value.configs.every(isObject);
 }
 
-export function activeClusters({ configs }: ConfigDump): ReadonlyMap<string, Cluster> {
+export function activeClusters({ configs }: ConfigDump): ReadonlyMap<string, EnvoyCluster> {
   const clusters = configs.flatMap((config) => config.dynamic_active_clusters ?? []).flatMap(({ cluster }) => cluster ?? []);
   return new Map(clusters.map((cluster) => [cluster.name, cluster]));
 }

@@ -1,6 +1,6 @@
 import { isObject } from '@lictor/base';
 import { askAdmin } from '../proxy/admin.ts';
-import { activeClusters, type Cluster, type ConfigDump, type EnvoyUpstream, findUpstreams } from './envoy-dump.ts';
+import { activeClusters, type EnvoyCluster, type ConfigDump, type EnvoyUpstream, findUpstreams } from './envoy-dump.ts';
 import { type AdminProxy, type Destination, examineCertificates, type Finding, fault, good, presence, REMEDIES } from './diagnosis.ts';
 
 interface Certificate {
@@ -70,7 +70,7 @@ export function envoyProxy(address: string, dump: ConfigDump): AdminProxy {
 function examineUpstream(
   subject: string,
   matching: readonly EnvoyUpstream[],
-  clusters: ReadonlyMap<string, Cluster>,
+  clusters: ReadonlyMap<string, EnvoyCluster>,
   healthy: ReadonlySet<string>,
 ): Finding[] {
   const routes = matching.flatMap(({ hasRoutes }) => hasRoutes ?? []);
@@ -111,7 +111,7 @@ function healthyClusters({ cluster_statuses: clusters = [] }: ClustersPage): Rea
 }
 
 /** Returns undefined for a cluster that is no aggregate. */
-function membersOf(cluster: Cluster | undefined): readonly string[] | undefined {
+function membersOf(cluster: EnvoyCluster | undefined): readonly string[] | undefined {
   return cluster?.cluster_type?.typed_config?.clusters;
 }
 
