@@ -18,11 +18,11 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { LICTOR_COMMAND, sampleOf } from '@lictor/test-kit';
 import { createTestCertificates } from './go-api/certificates.ts';
-import { CACHE, type Client, compileDebianSources, compileModule, LISTS, listDifferingTests, listTests } from './go-api/clients.ts';
+import { CACHE, type Client, compileDebianSources, compileModule, LISTS, listTests } from './go-api/clients.ts';
 
 /** The last client of Consul 1.21, whose API Lictor has. The clients of Consul 1.22 begin with v1.33.0. */
 const API_LEVEL_VERSION = 'v1.32.4';
-/** A later client, whose requests have more fields. Most of its tests are the same, and without a pattern those run only here. */
+/** A later client, whose requests have more fields. */
 const LATER_VERSION = 'v1.34.5';
 const TIMEOUT = '20m';
 /**
@@ -50,13 +50,7 @@ process.exitCode = counts.failed === 0 ? 0 : 1;
 function chooseTests(): [Client, readonly string[]][] {
   const later = compileModule(LATER_VERSION);
   if (process.argv.includes('--sample')) return [[later, sampleOf(listTests(later, pattern), SAMPLED)]];
-  const apiLevel = compileModule(API_LEVEL_VERSION);
-  const oldest = compileDebianSources();
-  return [
-    [oldest, listTests(oldest, pattern)],
-    [apiLevel, pattern === undefined ? listDifferingTests(apiLevel, later) : listTests(apiLevel, pattern)],
-    [later, listTests(later, pattern)],
-  ];
+  return [compileDebianSources(), compileModule(API_LEVEL_VERSION), later].map((client) => [client, listTests(client, pattern)]);
 }
 
 /** The tests read and write files in their source folder, so they run in a writable copy. */

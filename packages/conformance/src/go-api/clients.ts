@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const MODULE = 'github.com/hashicorp/consul/api';
@@ -38,18 +38,6 @@ export function compileDebianSources(): Client {
 
 export function listTests({ binary }: Client, pattern = '.'): string[] {
   return outputOf(ROOT, binary, '-test.list', pattern).match(/^Test\w+/gm) ?? [];
-}
-
-/** Lists the tests of `client` that `other` does not have with the same source. */
-export function listDifferingTests(client: Client, other: Client): string[] {
-  const differing = [...readTestFunctions(client).difference(readTestFunctions(other))];
-  return listTests(client).filter((name) => differing.some((source) => source.startsWith(`func ${name}(`)));
-}
-
-/** Each text runs up to the next test, so it includes the helpers between them. */
-function readTestFunctions({ sources }: Client): Set<string> {
-  const files = globSync('*_test.go', { cwd: sources });
-  return new Set(files.flatMap((file) => readFileSync(join(sources, file), 'utf8').split(/^(?=func Test)/m)));
 }
 
 function outputOf(cwd: string, command: string, ...args: readonly string[]): string {
