@@ -135,6 +135,20 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
     await expect.poll(() => machines.run('s1', 'lictor catalog nodes'), SLOWLY).toMatch(/^c3 /m);
   });
 
+  it('gives an agent its token as a credential of systemd', async () => {
+    // The unit starts only when the servers have accepted the token for a certificate.
+    await machines.run(
+      'c3',
+      `mv /etc/lictor.d/agent.token /root
+      sed -i 's/file = "agent.token"/credential = "agent-token"/' /etc/lictor.d/agent.hcl
+      mkdir /etc/systemd/system/lictor.service.d
+      printf '[Service]\\nLoadCredential=agent-token:/root/agent.token\\n' >/etc/systemd/system/lictor.service.d/token.conf
+      systemctl daemon-reload
+      systemctl restart lictor`,
+    );
+    await expectNoFindings();
+  });
+
   it('removes the package, which ends its processes and keeps the data and the keys', async () => {
     expect(await machines.run('s3', 'apt purge -y lictor')).toContain('/var/lib/lictor is kept');
     expect(await machines.attempt('s3', 'pgrep -u lictor,lictor-proxy')).toMatchObject({ code: 1 });
