@@ -43,7 +43,9 @@ export function statesAtOneIndex(servers: readonly ClusterServer[]): Promise<rea
 async function contentOf(archive: Uint8Array): Promise<ReplicatedState> {
   const { state } = await readArchive(archive, systemClock);
   const { lastIndex, tables } = decodeSnapshotNow(state);
-  const content = [...tables].map(([name, { index, rows, tombstones }]) => {
+  // Every version has the record of the ACL bootstrap, but those before 0.3.0 leave its table out of backups.
+  const common = [...tables].filter(([name]) => name !== 'system-metadata');
+  const content = common.map(([name, { index, rows, tombstones }]) => {
     const table: TableContent = { index, rows: Object.fromEntries(rows.entries()), tombstones: Object.fromEntries(tombstones.entries()) };
     return [name, table] as const;
   });
