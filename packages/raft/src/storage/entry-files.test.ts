@@ -23,7 +23,8 @@ const describeAll = (entries: readonly Entry[]): string[] =>
 
 async function createFolder() {
   const folder = await mkdtemp(join(tmpdir(), 'lictor-raft-'));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  // The time limit of `npm run fuzz` can end a test while its last example still writes.
+  onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 10 }));
   const files = async (): Promise<string[]> => (await readdir(folder)).filter((name) => name.endsWith('.entries')).sort();
   const open = (mayUseFiles = true) => new DiskLogStore(levelDisk(folder, undefined, () => mayUseFiles));
   return { folder, files, open };
