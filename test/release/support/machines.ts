@@ -42,7 +42,8 @@ export class Machines {
     this.#containers.set(name, id);
     ip(this.#switch, `link add name v${id.slice(0, 12)} up master lan type veth peer name eth0 netns ${pidOf(id)}`);
     ip(id, `address add ${address}/24 dev eth0`);
-    ip(id, 'link set eth0 up');
+    // A successor gets the same hardware address, which its neighbours may still have in their ARP caches.
+    ip(id, `link set eth0 address 02:00:${address.replaceAll('.', ':')} up`);
     await until(
       async () => /running|degraded/.test((await this.attempt(name, 'systemctl is-system-running --wait')).stdout),
       `${name} has booted`,
@@ -64,6 +65,8 @@ export class Machines {
 
   /** Ends a machine without a shutdown, and loses its disk. */
   destroy(name: string): void {
+    // Open connections keep a container's network alive after its end, where it would answer for the address of its successor.
+    ip(this.#idOf(name), 'link delete eth0');
     must('docker', ['rm', '--force', this.#idOf(name)]);
     this.#containers.delete(name);
   }
