@@ -129,16 +129,10 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
     expect(await doctor()).toMatch(new RegExp(`^versions .*${NEXT_VERSION}`, 'm'));
   });
 
-  it('adds a node by one command', async () => {
-    await install('c3');
-    await paste(blocksOf(GUIDE, 'Add a node')[0]);
-    await expect.poll(() => machines.run('s1', 'lictor catalog nodes'), SLOWLY).toMatch(/^c3 /m);
-  });
-
   it('gives an agent its token as a credential of systemd', async () => {
     // The unit starts only when the servers have accepted the token for a certificate.
     await machines.run(
-      'c3',
+      'c1',
       `mv /etc/lictor.d/agent.token /root
       sed -i 's/file = "agent.token"/credential = "agent-token"/' /etc/lictor.d/agent.hcl
       mkdir /etc/systemd/system/lictor.service.d
@@ -147,6 +141,12 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
       systemctl restart lictor`,
     );
     await expectNoFindings();
+  });
+
+  it('adds a node by one command', async () => {
+    await install('c3');
+    await paste(blocksOf(GUIDE, 'Add a node')[0]);
+    await expect.poll(() => machines.run('s1', 'lictor catalog nodes'), SLOWLY).toMatch(/^c3 /m);
   });
 
   it('removes the package, which ends its processes and keeps the data and the keys', async () => {
