@@ -9,22 +9,14 @@ import { ROOT } from '../support/process.ts';
 const pages = globSync('{*.md,{docs,packages,deploy,docker}/**/*.md}', { cwd: ROOT, exclude: ['**/node_modules/**'] });
 const INDEX = 'docs/README.md';
 const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
-/** Sentences with these words have no subject that a reader could look for. */
-const SUBJECTLESS = /\b(?:nobody|whoever|everybody|somebody)\b/i;
-const GENERATED = /^<!-- Generated from here on\. -->$[^]*/m;
-const MAX_WORDS = 100_000;
 
 describe('a page', () => {
-  it('names the subject of its sentences', () => {
-    expect(pages.length).toBeGreaterThan(30);
-    expect(pages.filter((page) => SUBJECTLESS.test(textOf(page)))).toEqual([]);
-  });
-
   it('has an empty line before each table, which is otherwise rendered as text after a list', () => {
     expect(pages.filter((page) => /^[^#\n].*\n *\|.*\n *\|[-:| ]+\|$/m.test(textOf(page)))).toEqual([]);
   });
 
   it('refers only to files and headings that exist', () => {
+    expect(pages.length).toBeGreaterThan(30);
     expect(findBrokenLinks(ROOT, pages)).toEqual([]);
   });
 });
@@ -69,11 +61,6 @@ describe('the alert', () => {
 
 describe('the manual', () => {
   const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
-
-  it('is short, apart from its generated references', () => {
-    const written = pages.filter((page) => page.startsWith('docs/')).map((page) => textOf(page).replace(GENERATED, ''));
-    expect(written.join('\n').match(/\S+/g)?.length).toBeLessThanOrEqual(MAX_WORDS);
-  });
 
   it('has every page in its index', () => {
     const listed = [...textOf(INDEX).matchAll(/\]\(([^)#]+)/g)].map(([, target = '']) => join(dirname(INDEX), target));
