@@ -117,7 +117,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The mesh's root ends in {{ $value | humanizeDuration }}: rotate it"
-          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#of-the-mesh"
+          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#expired-mesh-root"
       - alert: LictorSigningCertificateExpires
         # Without an intermediate both gauges show the root, which has its own alert.
         expr: consul_mesh_active_signing_ca_expiry < 14 * 86400 and consul_mesh_active_signing_ca_expiry < consul_mesh_active_root_ca_expiry
@@ -125,7 +125,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate that signs leaves ends in {{ $value | humanizeDuration }} and was not renewed"
-          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#of-the-mesh"
+          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#expired-mesh-root"
       - alert: LictorAgentCertificateExpires
         # A certificate from the servers never has more than three days left by default, and is renewed before its last seven hours.
         expr: >-
@@ -135,7 +135,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#of-the-agents"
+          runbook_url: "{{ $externalLabels.lictor_source }}docs/disaster-recovery.md#expired-agent-certificates"
       # Only the controller for Kubernetes has the following series.
       - alert: LictorControllerHasNoLeader
         expr: max(lictor_controller_leader) == 0 or (max(max_over_time(lictor_controller_leader[1h])) unless max(lictor_controller_leader))

@@ -105,7 +105,7 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
   });
 
   it("extends the agents' expired CA", async () => {
-    const [extend, renew, install] = blocksOf(PAGE, 'Of the agents');
+    const [extend, renew, install] = blocksOf(PAGE, 'Expired agent certificates');
     await s1.run(`cd lictor-cluster
       ${ALMOST_A_DAY_AGO} openssl x509 -in operator/ca.pem -key operator/ca-key.pem -days 1 -out ../expiring.pem
       for file in */ca.pem; do cp ../expiring.pem $file; done`);
@@ -123,7 +123,7 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
   });
 
   it('restores deleted data, and loses later writes', async () => {
-    const [plan, restore] = blocksOf(PAGE, 'A restore');
+    const [plan, restore] = blocksOf(PAGE, 'Restoring a backup');
     await s1.api('snapshot', '-o backup.snap');
     await s1.api('kv/color', '-X DELETE');
     await s1.api('kv/later', '-X PUT -d lost');
@@ -135,7 +135,7 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
   });
 
   it('restores into an empty cluster, while the proxies keep serving', async () => {
-    const [, restore, stopClient, empty, start, bootstrap] = blocksOf(PAGE, 'A restore');
+    const [, restore, stopClient, empty, start, bootstrap] = blocksOf(PAGE, 'Restoring a backup');
     await s1.api('snapshot', '-o backup.snap');
     for (const server of cluster.servers) await server.run('systemctl stop lictor');
 
@@ -152,7 +152,7 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
   });
 
   it("replaces the mesh's expired root", async () => {
-    const [rotate] = blocksOf(PAGE, 'Of the mesh');
+    const [rotate] = blocksOf(PAGE, 'Expired mesh root');
     await s1.run(`openssl ecparam -name prime256v1 -genkey -noout -out root.key
       ${ALMOST_A_DAY_AGO} openssl req -x509 -key root.key -subj /CN=root -days 1 -out root.pem
       jq -n --rawfile key root.key --rawfile root root.pem '{Provider: "consul", Config: {PrivateKey: $key, RootCert: $root}}' >own.json`);

@@ -11,7 +11,8 @@ const WAIT = { timeout: 120_000, interval: 200 };
 it.skipIf(!canPaste('curl', 'node'))(`every block of ${PAGE} prints what the page shows`, { timeout: 600_000 }, async () => {
   const { folder, enter } = await createSandbox();
   const [first, second] = [new Shell(folder, enter), new Shell(folder, enter)];
-  await first.paste('export PATH="$PWD/packages/cli/bin:$PATH"', () => true, true);
+  // A new terminal echoes what is typed until its first paste has run.
+  await first.paste('', () => true, true);
   let isRunning = false;
 
   for (const { commands, output } of blocksOf(PAGE)) {

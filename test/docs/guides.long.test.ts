@@ -17,6 +17,9 @@ const GUIDES: readonly Guide[] = [
   { page: 'docs/guides/routing.md', programs: ['curl', 'node'], blur: blurCounts },
   { page: 'docs/guides/ca-rotation.md', programs: ['curl', 'jq', 'openssl', 'socat'] },
   { page: 'docs/guides/troubleshooting.md', programs: ['curl', 'jq', 'node'] },
+  { page: 'docs/guides/service-discovery.md', programs: ['curl', 'dig', 'jq', 'node'] },
+  { page: 'docs/guides/kv.md', programs: ['curl', 'jq'] },
+  { page: 'docs/guides/gossip-key-rotation.md', programs: [] },
 ];
 
 const FAILED = 'a command has failed';

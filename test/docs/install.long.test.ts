@@ -7,8 +7,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { blocksOf } from '../support/paste.ts';
 import { ROOT, run } from '../support/process.ts';
 
-/** Follows the section "Install" of the README in a clone of the last commit. npm's global folder is a temporary one. */
-it('the README installs a command and packages that work without the clone', async () => {
+/** Follows "Install" of the README and "Libraries" of docs/install.md in a clone of the last commit. npm's global folder is a temporary one. */
+it('the manual installs a command and packages that work without the clone', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [clone, shop, prefix] = [join(folder, 'lictor'), join(folder, 'shop'), join(folder, 'global')];
@@ -26,7 +26,7 @@ it('the README installs a command and packages that work without the clone', asy
   mkdirSync(shop);
   writeFileSync(join(shop, 'package.json'), JSON.stringify({ name: 'shop', private: true }));
 
-  const blocks = blocksOf('README.md').filter(({ commands }) => commands.includes('npm install'));
+  const blocks = [...blocksOf('README.md', 'Install'), ...blocksOf('docs/install.md', 'Libraries')];
   expect(blocks).toHaveLength(2);
   for (const { commands } of blocks) await succeed('bash', ['-e', '-c', commands], clone);
   rmSync(clone, { recursive: true });

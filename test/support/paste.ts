@@ -1,11 +1,11 @@
 /** Runs the blocks of a page of the manual as a reader does: by pasting them into a terminal. */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
-import { missingPrograms, ROOT, TerminalProcess, until } from './process.ts';
+import { LICTOR, missingPrograms, ROOT, TerminalProcess, until } from './process.ts';
 
 export interface Block {
   /** The text of a block marked `sh`. */
@@ -16,12 +16,14 @@ export interface Block {
 
 /** A folder and a network namespace, in which the standard ports are free. */
 export interface Sandbox {
-  /** An empty folder, except for a link to `packages`, so that the pages find the command as they do in a clone. */
+  /** An empty folder. */
   readonly folder: string;
   /** A command that runs another one in the sandbox. */
   readonly enter: readonly string[];
 }
 
+/** The pages assume that `lictor` is installed. */
+const PATH = `${dirname(LICTOR)}${delimiter}${process.env['PATH']}`;
 const WAIT_MS = 60_000;
 const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
 /** In a page's output, this stands for any text within the line. */
@@ -75,7 +77,6 @@ function hasOwnNetworks(): boolean {
 export async function createSandbox(): Promise<Sandbox> {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-pages-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  symlinkSync(join(ROOT, 'packages'), join(folder, 'packages'));
 
   const flags = ['-rn', '--pid', '--fork', '--mount-proc', '--kill-child'];
   const network = spawn('unshare', [...flags, 'sh', '-c', 'ip link set lo up; echo up; exec cat']);
@@ -94,7 +95,7 @@ export class Shell {
   /** @param enter A command that runs another one in the shell's network namespace */
   constructor(folder: string, enter: readonly string[] = ['env']) {
     const [command, ...args] = [...enter, 'bash', '--norc', '--noprofile', '-i'];
-    this.#terminal = new TerminalProcess(command, args, { cwd: folder, env: { TERM: 'dumb', HISTFILE: '' } });
+    this.#terminal = new TerminalProcess(command, args, { cwd: folder, env: { PATH, TERM: 'dumb', HISTFILE: '' } });
     onTestFinished(() => this.#close());
   }
 
