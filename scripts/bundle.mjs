@@ -62,7 +62,7 @@ const LAZY_PACKAGES = { '@grpc/grpc-js': 'server', level: 'raft', pino: 'telemet
 const COPIED_EXPORTS = { '@grpc/grpc-js': ['status'] };
 /** Built-in modules that are loaded when their first export is read. Each takes from 1 to 15 ms, and most commands use none of them. */
 const LAZY_BUILTINS =
-  /^node:(child_process|crypto|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|worker_threads|zlib)$/;
+  /^node:(child_process|crypto|dgram|dns|dns\/promises|fs\/promises|http2|https|inspector\/promises|readline|tls|tty|worker_threads|zlib)$/;
 const OUTPUT_OPTIONS = {
   format: 'esm',
   entryFileNames: '[name].js',

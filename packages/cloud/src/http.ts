@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { messageOf } from '@lictor/base';
-import { readAnswer, requestOutside } from '@lictor/base/system';
+import { lookupHost, readAnswer, requestOutside } from '@lictor/base/system';
 import { MACHINE_TRUST, type Trust } from '@lictor/pki/internal';
 
 /** A connection on which nothing moves for this long is closed. */
@@ -36,7 +36,7 @@ export async function send(request: CloudRequest): Promise<IncomingMessage> {
   const tls = isSecure ? await trust.loadOptionsFor(request.serverName || url.hostname) : {};
   const options = { ...tls, method, headers, timeout: IDLE_TIMEOUT_MS, ...(signal !== undefined && { signal }) };
   const outgoing = request.isDirect
-    ? (isSecure ? httpsRequest : httpRequest)(url, { ...options, agent: false })
+    ? (isSecure ? httpsRequest : httpRequest)(url, { ...options, agent: false, lookup: lookupHost })
     : requestOutside(url, options);
   return new Promise((resolve, reject) => {
     let answer: IncomingMessage | undefined;

@@ -4,7 +4,7 @@ import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
-import { type Page, Unavailable } from '@lictor/base/system';
+import { lookupWith, type Page, resolveHostNow, Unavailable } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
 import { decode, LictorError, schema } from '@lictor/protocol/internal';
 import { decodeMessage, encodeMessage } from '@lictor/xds/internal';
@@ -96,7 +96,13 @@ async function probeHttp(
   let url = new URL(`${scheme.toLowerCase()}://${joinHostPort(host, port)}${path.startsWith('/') ? '' : '/'}${path}`);
   for (let requests = 0; requests < MAX_REQUESTS; requests++) {
     const isTls = url.protocol === 'https:';
-    const options = { ...(isTls && UNVERIFIED.optionsFor(url.hostname)), headers, agent: false, signal };
+    const options = {
+      ...(isTls && UNVERIFIED.optionsFor(url.hostname)),
+      headers,
+      agent: false,
+      lookup: lookupWith(resolveHostNow),
+      signal,
+    };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       (isTls ? httpsRequest : httpRequest)(url, options, resolve).on('error', reject).end();
     });
@@ -120,7 +126,7 @@ async function discardBody(response: IncomingMessage): Promise<void> {
 }
 
 async function probeTcp(host: string, port: number, signal: AbortSignal): Promise<void> {
-  const socket = connect({ host, port });
+  const socket = connect({ host, port, lookup: lookupWith(resolveHostNow) });
   await once(socket, 'connect', { signal }).finally(() => socket.destroy());
 }
 

@@ -1,7 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { doneWithin, shuffled, sleep } from '@lictor/base';
-import { outputOf } from '@lictor/base/system';
+import { outputOf, resolveHost } from '@lictor/base/system';
 import type { DataplaneDeps } from './deps.ts';
 import type { Retries } from './retries.ts';
 import type { ServerClient } from './server-client.ts';
@@ -91,7 +90,7 @@ export async function findServer(search: ServerSearch, { settings, clock, random
 
 /** Returns the servers' IP addresses from DNS, or from the output of `exec=COMMAND`. The command runs without a shell. */
 async function findHosts(addresses: string, signal: AbortSignal): Promise<readonly string[]> {
-  if (!addresses.startsWith(EXEC)) return (await lookup(addresses, { all: true })).map(({ address }) => address);
+  if (!addresses.startsWith(EXEC)) return [...(await resolveHost(addresses))];
   const [program = '', ...args] = addresses.slice(EXEC.length).trim().split(/\s+/);
   const hosts = (await outputOf(program, args, { signal })).trim().split(/\s+/);
   if (hosts.some((host) => isIP(host) === 0)) throw new Error(`${program} must print IP addresses, and nothing else`);

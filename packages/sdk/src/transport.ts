@@ -2,7 +2,7 @@ import { Agent as HttpAgent, type AgentOptions, type ClientRequest, type Incomin
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { messageOf } from '@lictor/base';
-import { forwardThrough, tunnelThrough, webProxyFor } from '@lictor/base/system';
+import { forwardThrough, lookupHost, tunnelThrough, webProxyFor } from '@lictor/base/system';
 import type { Address } from './address.ts';
 import { ConfigurationError, TransportError } from './errors.ts';
 import { codeOf, goTransportMessage, isConnectFailure } from './go-errors.ts';
@@ -85,7 +85,7 @@ function proxyOf({ origin, socketPath }: Address): URL | undefined {
 function connector({ origin, socketPath }: Address, tls: TlsConnectOptions, proxy: URL | undefined): Connector {
   const url = new URL(origin);
   const target = socketPath === undefined ? { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port } : { socketPath };
-  const options: AgentOptions = { keepAlive: true };
+  const options: AgentOptions = { keepAlive: true, lookup: lookupHost };
   if (url.protocol === 'https:') {
     // TLS is loaded on demand, because loading it takes longer than a short command.
     const https = process.getBuiltinModule('node:https');

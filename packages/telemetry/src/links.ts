@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
-import { connect } from 'node:net';
+import { connect, isIPv4 } from 'node:net';
 import { Writable } from 'node:stream';
 import { callbackify } from 'node:util';
 import { type Clock, type Logger, messageOf } from '@lictor/base';
+import { lookupHost, preferIpv4, resolveHost } from '@lictor/base/system';
 
 export const RECONNECT_MS = 5_000;
 export const MAX_UNSENT_BYTES = 1024 * 1024;
@@ -73,20 +73,20 @@ export class Link {
 
 export function openTcp({ host, port }: Target): Writable {
   // The socket is resumed, because a paused one would not notice that the server has closed the connection.
-  return connect({ host: host || '127.0.0.1', port }).resume();
+  return connect({ host: host || '127.0.0.1', port, lookup: lookupHost }).resume();
 }
 
 /**
- * Opens a stream that sends each write as a datagram. The host's address is cached, because DNS lookups share a thread pool with disk I/O.
+ * Opens a stream that sends each write as a datagram. The host's address is cached, so that few writes wait for a lookup.
  */
 export function openUdp({ host, port }: Target, clock: Clock): Writable {
   const sockets = [createSocket('udp4'), createSocket('udp6')] as const;
-  let found = { address: '', family: 4, atMs: -Infinity };
+  let found = { address: '', atMs: -Infinity };
   const send = callbackify(async (packet: Buffer): Promise<void> => {
     if (clock.monotonic() - found.atMs >= LOOKUP_INTERVAL_MS) {
-      found = { ...(await lookup(host || '127.0.0.1', { order: 'ipv4first' })), atMs: clock.monotonic() };
+      found = { address: preferIpv4(await resolveHost(host || '127.0.0.1')), atMs: clock.monotonic() };
     }
-    const socket = sockets[found.family === 4 ? 0 : 1];
+    const socket = sockets[isIPv4(found.address) ? 0 : 1];
     return new Promise((resolve, reject) => socket.send(packet, port, found.address, (error) => (error ? reject(error) : resolve())));
   });
   const stream = new Writable({

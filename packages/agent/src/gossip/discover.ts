@@ -1,5 +1,5 @@
-import { lookup } from 'node:dns/promises';
 import { messageOf, shuffled } from '@lictor/base';
+import { resolveHost } from '@lictor/base/system';
 import { enrollAddresses, type EnrollAddressesOptions } from '@lictor/client-agent/internal';
 import { hideDiscoverySecrets, isDiscoveryEntry, parseDiscoveryEntry } from '@lictor/config/internal';
 import type { CommonDeps } from '../deps.ts';
@@ -36,8 +36,4 @@ async function discoverEntry(entry: string, { clock, random, logger }: CommonDep
 /** Turns configured names and discovery entries into the `ip:port` of servers, for a client that knows none from gossip. */
 export async function resolveServers(configured: ServerAddresses, deps: CommonDeps, signal: AbortSignal): Promise<readonly string[]> {
   return enrollAddresses({ ...configured, join: await discoverAddresses(configured.join, deps, signal), resolve: resolveHost });
-}
-
-async function resolveHost(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true })).map(({ address }) => address);
 }

@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
-import { connect, isIPv6 } from 'node:net';
-import type { Clock, HostPort, Random } from '@lictor/base';
+import { connect, isIP, isIPv6 } from 'node:net';
+import { type Clock, doneWithin, type HostPort, type Random } from '@lictor/base';
+import { preferIpv4, resolveHost } from '@lictor/base/system';
 import { RCODE } from './record.ts';
 
 export type DnsTransport = 'udp' | 'tcp';
@@ -35,13 +36,21 @@ export async function recurse(
     const [high = 0, low = 0] = deps.random.bytes(2);
     request.writeUInt16BE((high << 8) | low, 0);
     const ask = transport === 'udp' ? askUdp : askTcp;
-    const answer = await ask(request, parseRecursor(recursor), options.timeoutMs, deps.clock);
+    const { host, port } = parseRecursor(recursor);
+    const address = isIP(host) === 0 ? await resolveRecursor(host, options.timeoutMs, deps.clock) : host;
+    if (address === undefined) continue;
+    const answer = await ask(request, { host: address, port }, options.timeoutMs, deps.clock);
     if (answer === undefined || !isConclusive(answer)) continue;
     const result = Buffer.from(answer);
     result.writeUInt16BE(query.readUInt16BE(0), 0);
     return result;
   }
   return undefined;
+}
+
+async function resolveRecursor(name: string, timeoutMs: number, clock: Clock): Promise<string | undefined> {
+  const found = resolveHost(name || 'localhost').then(preferIpv4, () => undefined);
+  return (await doneWithin(clock, timeoutMs, found)) ? found : undefined;
 }
 
 /** True when the answer says whether the name exists. */

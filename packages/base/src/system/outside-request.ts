@@ -1,5 +1,6 @@
 import type { ClientRequest, OutgoingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
+import { lookupHost } from './network/resolve.ts';
 import { proxyAuthorization, webProxyFor } from './web-proxy.ts';
 
 export interface OutsideRequestOptions
@@ -15,9 +16,9 @@ export interface OutsideRequestOptions
  */
 export function requestOutside(url: URL, options: OutsideRequestOptions): ClientRequest {
   const proxy = webProxyFor(url);
-  if (proxy === undefined) return httpModule(url.protocol).request(url, { ...options, agent: false });
-  // The proxy resolves the target's name.
-  const { lookup: _lookup, ...proxied } = options;
+  if (proxy === undefined) return httpModule(url.protocol).request(url, { lookup: lookupHost, ...options, agent: false });
+  // The proxy resolves the target's name, so the caller's lookup does not apply.
+  const proxied = { ...options, lookup: lookupHost };
   if (url.protocol === 'https:') {
     const { Agent, request } = process.getBuiltinModule('node:https');
     return request(url, { ...proxied, agent: new Agent({ keepAlive: false, ...tunnelThrough(proxy) }) });

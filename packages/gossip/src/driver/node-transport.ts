@@ -1,9 +1,8 @@
 import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
 import { once, setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
 import { joinHostPort, messageOf } from '@lictor/base';
-import { LISTEN_BACKLOG, listenTarget } from '@lictor/base/system';
+import { LISTEN_BACKLOG, listenTarget, resolveHost } from '@lictor/base/system';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
 import { MAX_STREAM_BYTES } from '../wire/index.ts';
@@ -81,9 +80,8 @@ export class NodeTransport implements Transport {
   }
 
   async resolve(host: string): Promise<readonly string[]> {
-    if (isIP(host) !== 0) return [host];
     try {
-      return (await lookup(host, { all: true })).map(({ address }) => address);
+      return await resolveHost(host);
     } catch (error) {
       throw new GossipError('unreachable', `cannot resolve ${host}`, { cause: error });
     }

@@ -4,7 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { type Clock, isObject, retryAfterMs, sleep } from '@lictor/base';
-import { readAnswer, systemClock } from '@lictor/base/system';
+import { lookupHost, readAnswer, systemClock } from '@lictor/base/system';
 import { isNotFound, type KubeApi, KubeError, type ObjectList, type Selection, type WatchEvents } from './kube-api.ts';
 import type { KubeObject, ObjectName, ResourceType } from './resources.ts';
 
@@ -182,7 +182,7 @@ export class KubeClient implements KubeApi {
     // A watch has a connection of its own, because a few of them would fill the pool.
     const agent = (isWatch ? undefined : this.#connections) ?? options.agent;
     const timeout = IDLE_TIMEOUT_MS + (isWatch ? WATCH_SECONDS * 1000 : 0);
-    const outgoing = request(this.#server + path, { ...options, agent, timeout });
+    const outgoing = request(this.#server + path, { ...options, agent, timeout, lookup: lookupHost });
     let current: IncomingMessage | ClientRequest = outgoing;
     outgoing.on('timeout', () => current.destroy(new Error(`the API server has sent nothing for ${timeout / 1000} s`)));
     // An error after the head of the answer also fails the reading of its body, which reports it.

@@ -1,16 +1,11 @@
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
 import { type Clock, doneWithin, retryAfterMs, sleep } from '@lictor/base';
+import { isLinkLocal } from '@lictor/base/system';
 import { formatDuration, LictorError } from '@lictor/protocol/internal';
 import { type Outbound, type OutboundRequest, type OutboundResponse, refuse, refuseWithin } from './verifier.ts';
 
 export const OUTBOUND_TIMEOUT_MS = 10_000;
 export const MAX_OUTBOUND_REQUESTS = 256;
-
-/** The networks of cloud metadata services, which hand out a machine's credentials and must never be called. */
-const LINK_LOCAL = new BlockList();
-LINK_LOCAL.addSubnet('169.254.0.0', 16, 'ipv4');
-LINK_LOCAL.addSubnet('fe80::', 10, 'ipv6');
-LINK_LOCAL.addSubnet('fd00:ec2::', 32, 'ipv6');
 
 /** The resolver and the sockets behind `Outbound`. */
 export interface OutboundNetwork {
@@ -70,11 +65,6 @@ export function createOutbound(allowedHosts: readonly string[], clock: Clock, ne
 /** The name or address without the brackets of IPv6. */
 export function bareHost(url: URL): string {
   return url.hostname.replace(/^\[|\]$/g, '');
-}
-
-function isLinkLocal(host: string): boolean {
-  const family = isIP(host);
-  return family !== 0 && LINK_LOCAL.check(host, family === 4 ? 'ipv4' : 'ipv6');
 }
 
 function matchesHost(pattern: string, host: string): boolean {

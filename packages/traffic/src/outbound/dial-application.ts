@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { type Clock, joinHostPort } from '@lictor/base';
+import { lookupHost } from '@lictor/base/system';
 import type { CancelDial } from './dial-cluster.ts';
 
 export interface ApplicationAddress {
@@ -19,7 +20,7 @@ export type DialDone = (error: Error | undefined, socket: Socket | undefined) =>
  * on loopback. Calls back once, with an error or a paused socket that allows half-closes.
  */
 export function dialApplication(address: ApplicationAddress, timeoutMs: number, clock: Clock, done: DialDone): CancelDial {
-  const place = address.path === undefined ? { host: address.host, port: address.port } : { path: address.path };
+  const place = address.path === undefined ? { host: address.host, port: address.port, lookup: lookupHost } : { path: address.path };
   const options = { ...place, allowHalfOpen: true, noDelay: true };
   const socket: Socket = address.tls === undefined ? connect(options) : connectTls({ ...address.tls, ...options }).setNoDelay();
   let settled = false;

@@ -1,5 +1,6 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { type Clock, joinHostPort } from '@lictor/base';
+import { lookupHost } from '@lictor/base/system';
 import { DEFAULT_PARTITION, type SpiffeId } from '@lictor/pki/internal';
 import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
@@ -54,6 +55,7 @@ export function dialPeer(
   const options: ConnectionOptions & { readonly allowHalfOpen: boolean } = {
     host: instance.host,
     port: instance.port,
+    lookup: lookupHost,
     servername: instance.serverName,
     secureContext: credentials.context,
     // Peers have a SPIFFE ID and no host name. `authenticate` below verifies that ID before any byte is sent. For a peered cluster it also

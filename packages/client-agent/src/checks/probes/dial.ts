@@ -1,10 +1,11 @@
-import { connect, isIP, type Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { parseHostPort } from '@lictor/base';
+import { lookupWith } from '@lictor/base/system';
 import type { Probe } from '../runner.ts';
 import { type ProbeContext, probeTlsOptions, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText, timeoutText } from './go-errors.ts';
-import { explainLinkLocal, refusingLookup } from './lookup.ts';
+import { explainLinkLocal, resolverOf } from './lookup.ts';
 
 /** A failed connection, with Go's text. */
 export class DialError extends Error {
@@ -26,8 +27,7 @@ export async function dial(context: ProbeContext, target: string, options: DialO
   if (refusal !== undefined) throw new DialError(refusal);
   const tls = options.useTls ? await probeTlsOptions(context, host) : undefined;
   using deadline = startDeadline(context.clock, options.timeoutMs, signal);
-  const lookup = context.refuseLinkLocal && isIP(host) === 0 ? { lookup: refusingLookup } : {};
-  const base = { host, port: address.port, ...lookup };
+  const base = { host, port: address.port, lookup: lookupWith(resolverOf(context)) };
   const alpn = options.alpnProtocols && { ALPNProtocols: [...options.alpnProtocols] };
   const socket = tls === undefined ? connect(base) : connectTls({ ...base, ...tls, ...alpn });
   try {

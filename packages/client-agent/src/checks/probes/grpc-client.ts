@@ -4,6 +4,7 @@ import { CallCredentials, ChannelCredentials, type ChannelOptions, Client } from
 import { joinHostPort, parseHostPortOr } from '@lictor/base';
 import { proxyAuthorization, webProxyFor } from '@lictor/base/system';
 import { DEFAULT_GRPC_PORT, type ProbeContext, probeTlsOptions } from './context.ts';
+import { grpcTargetOf } from './grpc-resolver.ts';
 
 /** The limit of a reply. A regular health reply has two bytes. */
 const MAX_REPLY_BYTES = 4096;
@@ -40,11 +41,11 @@ function channelTarget(address: string, dialled: string): { readonly target: str
   const url = `https://${address}`;
   const proxy = URL.canParse(url) ? webProxyFor(new URL(url)) : undefined;
   // A target without a host is this machine, as in Go.
-  if (proxy === undefined) return { target: `dns:${dialled.startsWith(':') ? `127.0.0.1${dialled}` : dialled}`, options: {} };
+  if (proxy === undefined) return { target: grpcTargetOf(dialled.startsWith(':') ? `127.0.0.1${dialled}` : dialled), options: {} };
   if (proxy.protocol !== 'http:') throw new Error('gRPC checks take an HTTPS_PROXY that speaks plain HTTP only');
   const credentials = proxyAuthorization(proxy) === undefined ? {} : { 'grpc.http_connect_creds': userAndPassword(proxy) };
   return {
-    target: `dns:${joinHostPort(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port || 80))}`,
+    target: grpcTargetOf(joinHostPort(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port || 80))),
     options: { 'grpc.http_connect_target': `dns:${dialled}`, ...credentials },
   };
 }

@@ -1,9 +1,10 @@
 import type { Client } from '@grpc/grpc-js';
 import { joinHostPort, parseHostPortOr } from '@lictor/base';
+import { preferIpv4 } from '@lictor/base/system';
 import type { Probe, ProbeResult } from '../runner.ts';
 import { DEFAULT_GRPC_PORT, type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
-import { resolveAllowed } from './lookup.ts';
+import { resolverOf } from './lookup.ts';
 
 const SERVING = 1;
 const STATUS_NAMES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
@@ -17,7 +18,7 @@ export function createGrpcProbe(context: ProbeContext): Probe {
   return async (signal) => {
     let client: Client;
     try {
-      const dialled = context.refuseLinkLocal ? await resolveTarget(address) : address;
+      const dialled = context.refuseLinkLocal ? await resolveTarget(context, address) : address;
       const { createProbeClient } = await import('./grpc-client.ts');
       client = await createProbeClient(context, address, dialled);
     } catch (error) {
@@ -39,10 +40,10 @@ export function createGrpcProbe(context: ProbeContext): Probe {
   };
 }
 
-/** Resolves the host in `host[:port]`. */
-async function resolveTarget(address: string): Promise<string> {
+/** Resolves the host in `host[:port]` once, so that a second DNS answer cannot lead to another address. */
+async function resolveTarget(context: ProbeContext, address: string): Promise<string> {
   const target = parseHostPortOr(address, DEFAULT_GRPC_PORT);
-  const host = await resolveAllowed(target.host);
+  const host = preferIpv4(await resolverOf(context)(target.host || '127.0.0.1'));
   return joinHostPort(host, target.port);
 }
 

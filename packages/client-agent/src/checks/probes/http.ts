@@ -1,13 +1,12 @@
 import type { IncomingMessage } from 'node:http';
-import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
 import { hideUrlPassword } from '@lictor/base';
-import { malformedAnswerText, refusedAnswerBytes, requestOutside, webProxyFor } from '@lictor/base/system';
+import { lookupWith, malformedAnswerText, refusedAnswerBytes, requestOutside, webProxyFor } from '@lictor/base/system';
 import { OutputBuffer } from '../output-buffer.ts';
 import type { Probe } from '../runner.ts';
 import { type Deadline, type ProbeContext, probeTlsOptions, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText, isSystemError } from './go-errors.ts';
-import { explainLinkLocal, refusingLookup, resolveAllowed } from './lookup.ts';
+import { explainLinkLocal, resolverOf } from './lookup.ts';
 
 const USER_AGENT = 'Consul Health Check';
 const ACCEPT = 'text/plain, text/*, */*';
@@ -80,7 +79,7 @@ async function send(context: ProbeContext, hop: Hop, signal: AbortSignal): Promi
   const host = hop.url.hostname.replace(/^\[|\]$/g, '');
   const refusal = context.refuseLinkLocal ? explainLinkLocal(host) : undefined;
   if (refusal !== undefined) throw new Error(refusal);
-  if (context.refuseLinkLocal && webProxyFor(hop.url) !== undefined) await refuseForProxy(host);
+  if (context.refuseLinkLocal && webProxyFor(hop.url) !== undefined) await refuseForProxy(context, host);
   const isTls = hop.url.protocol === 'https:';
   const options = {
     method: hop.method,
@@ -91,7 +90,7 @@ async function send(context: ProbeContext, hop: Hop, signal: AbortSignal): Promi
     // dangerous when several messages share a connection (request smuggling). Each check has a connection of its own, and its answer only
     // sets the check's status.
     insecureHTTPParser: true,
-    ...(context.refuseLinkLocal && isIP(host) === 0 && { lookup: refusingLookup }),
+    lookup: lookupWith(resolverOf(context)),
     ...(isTls && (await probeTlsOptions(context, host))),
   };
   return new Promise((resolve, reject) => {
@@ -117,8 +116,8 @@ async function send(context: ProbeContext, hop: Hop, signal: AbortSignal): Promi
  * that only the proxy can resolve are allowed, and the proxy resolves all names again.
  * @throws Error
  */
-async function refuseForProxy(host: string): Promise<void> {
-  await resolveAllowed(host).catch((error: unknown) => {
+async function refuseForProxy(context: ProbeContext, host: string): Promise<void> {
+  await resolverOf(context)(host).catch((error: unknown) => {
     if (!isSystemError(error)) throw error;
   });
 }

@@ -4,14 +4,12 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NEVER, probeContext } from '../testing/definitions.ts';
 import { createHttpProbe } from './http.ts';
 
-type Found = (error: Error | null, addresses: readonly { readonly address: string; readonly family: number }[]) => void;
-
 /** A resolver that has one name of a metadata service. */
-vi.mock('node:dns', async (original) => ({
-  ...(await original<typeof import('node:dns')>()),
-  lookup: (host: string, _options: object, found: Found): void => {
-    if (host === 'metadata.test') found(null, [{ address: '169.254.1.1', family: 4 }]);
-    else found(Object.assign(new Error('no such host'), { code: 'ENOTFOUND' }), []);
+vi.mock('@lictor/base/system', async (original) => ({
+  ...(await original<typeof import('@lictor/base/system')>()),
+  resolveHostNow: async (host: string): Promise<string[]> => {
+    if (host === 'metadata.test') return ['169.254.1.1'];
+    throw Object.assign(new Error('no such host'), { code: 'ENOTFOUND' });
   },
 }));
 

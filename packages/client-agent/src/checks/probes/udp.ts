@@ -1,10 +1,11 @@
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { errorCodeOf, parseHostPort } from '@lictor/base';
+import { preferIpv4 } from '@lictor/base/system';
 import type { Probe } from '../runner.ts';
 import { type ProbeContext, startDeadline, timeoutMs } from './context.ts';
 import { dialErrorText } from './go-errors.ts';
-import { resolveAllowed } from './lookup.ts';
+import { resolverOf } from './lookup.ts';
 
 /** Sends an empty datagram. No answer is passing: only an ICMP refusal shows that nothing listens. */
 export function createUdpProbe(context: ProbeContext): Probe {
@@ -12,9 +13,9 @@ export function createUdpProbe(context: ProbeContext): Probe {
   return async (signal) => {
     const address = parseHostPort(target);
     if (address === undefined) return { status: 'critical', output: `dial udp: address ${target}: missing port in address` };
-    let host = address.host === '' ? '127.0.0.1' : address.host;
+    let host: string;
     try {
-      if (context.refuseLinkLocal) host = await resolveAllowed(host);
+      host = preferIpv4(await resolverOf(context)(address.host || '127.0.0.1'));
     } catch (error) {
       return { status: 'critical', output: dialErrorText('udp', target, error) };
     }

@@ -1,8 +1,7 @@
-import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { type HostPort, joinHostPort, parseHostPort } from '@lictor/base';
-import { systemClock } from '@lictor/base/system';
+import { preferIpv4, resolveHost, systemClock } from '@lictor/base/system';
 import { loadCas } from '@lictor/pki/tls';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import type { BootstrapOptions } from '@lictor/xds/internal';
@@ -59,7 +58,7 @@ async function askForGrpcUrl(client: LictorClient, hasCa: boolean, io: Io): Prom
 export async function resolveAddress(flag: string, text: string): Promise<HostPort> {
   const parsed = parseHostPort(text);
   if (!parsed?.host) throw new CommandFailure(`${flag} must have a host and a port, not ${JSON.stringify(text)}`);
-  const { address } = await withErrorPrefix(`Failed to resolve ${flag}`, () => lookup(parsed.host, { order: 'ipv4first' }));
+  const address = preferIpv4(await withErrorPrefix(`Failed to resolve ${flag}`, () => resolveHost(parsed.host)));
   return { host: address, port: parsed.port };
 }
 
