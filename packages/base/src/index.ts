@@ -13,6 +13,7 @@ export * from './ports/logger.ts';
 export * from './ports/metrics.ts';
 export * from './ports/random.ts';
 export * from './printable.ts';
+export { RateLimitedLog } from './rate-limited-log.ts';
 export { canonicalJson, sameFields, sameValue } from './same-value.ts';
 export { isShortage } from './shortage.ts';
 export { flatMapInSteps, mapInSteps, runToEnd, shareSteps, type Steps } from './steps.ts';

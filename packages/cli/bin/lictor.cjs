@@ -7,7 +7,7 @@ const { dirname, join, resolve } = require('node:path');
 const { findPinnedNode, isNodeNewEnough, MINIMUM_VERSION } = require('./pinned-node.cjs');
 
 const PARENT_POLL_MS = 250;
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'];
 const SOURCE_FLAGS = ['--conditions=lictor-source', '--disable-warning=ExperimentalWarning'];
 const packageFolder = dirname(__dirname);
 const bundle = join(packageFolder, 'dist', 'bundle', 'lictor.cjs');

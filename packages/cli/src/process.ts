@@ -2,7 +2,9 @@ import { basename } from 'node:path';
 import { commandTable } from './commands/table.ts';
 import { type Command, describeError, EXIT } from './framework/command.ts';
 import { dispatch } from './framework/dispatch.ts';
-import { type Io, type Output, print } from './framework/io.ts';
+import { type Io, print, stopRequested } from './framework/io.ts';
+import { ProcessOutput } from './framework/output.ts';
+import { handleSignals, onSignal, setDefaultSignals } from './framework/signals.ts';
 import { surviveShortages } from './framework/uncaught.ts';
 
 /** The interval of a timer that keeps the process alive: the SDK's timers do not, and a command that only waits must not end. */
@@ -13,7 +15,6 @@ const COMPLETION_FLAGS = new Set([
   '-autocomplete-uninstall',
   '--autocomplete-uninstall',
 ]);
-const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2', 'SIGCONT', 'SIGWINCH'] as const;
 /** How long the output of a stopped command may wait for a slow reader. */
 const DRAIN_MS = 1_000;
 
@@ -22,6 +23,7 @@ const DRAIN_MS = 1_000;
  * @param onStarted Is called when a long-running command has started. Default: nothing is called
  */
 export async function main(onStarted?: () => void): Promise<never> {
+  setDefaultSignals();
   const stop = new AbortController();
   const { signal } = stop;
   let running: Command | undefined;
@@ -29,45 +31,20 @@ export async function main(onStarted?: () => void): Promise<never> {
     if (!running?.handlesSignals) endOnBrokenPipe(error);
     if (!outlives(running, error.code)) stop.abort(new Error('the output has no reader'));
   };
-  process.stdout.on('error', onOutputError);
-  process.stderr.on('error', onOutputError);
-  // Node resets the signals that `nohup` has set to be ignored. The `lictor` script records it in this variable.
-  const ignoresHangup = process.env.LICTOR_IGNORES_HANGUP === '1';
-  if (ignoresHangup) process.on('SIGHUP', () => undefined);
+  const stdout = new ProcessOutput(1, onOutputError);
+  const stderr = new ProcessOutput(2, onOutputError);
   const keepAlive = setInterval(() => undefined, KEEP_ALIVE_MS);
-  const exitCode = await runCommandLine(process.argv.slice(2), processIo(signal, onStarted), (command) => {
+  const exitCode = await runCommandLine(process.argv.slice(2), processIo({ stdout, stderr, signal, onStarted }), (command) => {
     running = command;
-    if (command.outlives !== undefined) surviveShortages(outputTo(process.stderr));
-    if (command.handlesSignals) stopOnSignals(stop, command.handlesHangup || ignoresHangup ? ['SIGINT', 'SIGTERM'] : STOP_SIGNALS);
+    if (!command.handlesSignals) return;
+    handleSignals(command, stop);
+    for (const output of [stdout, stderr]) output.stopBlocking(command);
+    if (command.outlives !== undefined) surviveShortages(stderr);
   });
   clearInterval(keepAlive);
-  await Promise.race([drained(process.stdout), ...(signal.aborted || running?.outlives !== undefined ? [after(DRAIN_MS)] : [])]);
+  const stopping = running?.outlives === undefined ? stopRequested(stop) : Promise.resolve();
+  await Promise.race([Promise.all([stdout.flushed(), stderr.flushed()]), stopping.then(() => after(DRAIN_MS))]);
   process.exit(exitCode);
-}
-
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-/** The number of signals that end the process at once. The first one asks the command to stop, and the second one to stop without waiting. */
-const SIGNALS_UNTIL_EXIT = 3;
-/** Repeated signals within this time count once: under npm, Ctrl-C arrives from the terminal and from npm. */
-const REPEAT_MS = 200;
-
-function stopOnSignals(stop: AbortController, signals: readonly NodeJS.Signals[]): void {
-  let count = 0;
-  const onSignal = withoutRepeats((signal) => {
-    count += 1;
-    if (count >= SIGNALS_UNTIL_EXIT) process.exit(EXIT.failure);
-    stop.abort(new Error(`received ${signal}`));
-  });
-  for (const signal of signals) process.on(signal, onSignal);
-}
-
-function withoutRepeats(listener: (signal: NodeJS.Signals) => void): (signal: NodeJS.Signals) => void {
-  const heardAtMs = new Map<NodeJS.Signals, number>();
-  return (signal) => {
-    const previousMs = heardAtMs.get(signal) ?? Number.NEGATIVE_INFINITY;
-    heardAtMs.set(signal, performance.now());
-    if (performance.now() - previousMs > REPEAT_MS) listener(signal);
-  };
 }
 
 /** True when the command continues after its output has failed. EPIPE means a closed pipe, EIO a closed terminal, and ENOSPC a full disk. */
@@ -113,10 +90,9 @@ async function changeCompletion(flag: string, io: Io): Promise<number> {
   return EXIT.ok;
 }
 
-function processIo(signal: AbortSignal, onStarted: Io['onStarted']): Io {
+function processIo(parts: Pick<Io, 'stdout' | 'stderr' | 'signal' | 'onStarted'>): Io {
   return {
-    stdout: outputTo(process.stdout),
-    stderr: outputTo(process.stderr),
+    ...parts,
     get stdin() {
       return process.stdin as AsyncIterable<Uint8Array>;
     },
@@ -128,30 +104,11 @@ function processIo(signal: AbortSignal, onStarted: Io['onStarted']): Io {
     get cwd() {
       return process.cwd();
     },
-    signal,
-    onSignal: (listener, signals = FORWARDED_SIGNALS) => {
-      const heard = withoutRepeats(listener);
-      for (const name of signals) process.on(name, heard);
-      return () => {
-        for (const name of signals) process.removeListener(name, heard);
-      };
-    },
-    onStarted,
+    onSignal,
     inheritsProcess: true,
     program: basename(process.env.LICTOR_PROGRAM ?? 'lictor'),
     executable: process.env.LICTOR_EXECUTABLE ?? process.argv[1] ?? 'lictor',
   };
-}
-
-function outputTo(stream: NodeJS.WriteStream): Output {
-  return {
-    write: (chunk) => void stream.write(chunk),
-    drained: () => (stream.writableNeedDrain ? new Promise((resolve) => stream.once('drain', resolve)) : undefined),
-  };
-}
-
-function drained(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => stream.write('', () => resolve()));
 }
 
 function after(delayMs: number): Promise<void> {

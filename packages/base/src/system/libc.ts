@@ -6,7 +6,8 @@ export interface Libc {
   /** @returns the file descriptor */
   socket(domain: number, type: number): number;
   connect(socket: number, address: Buffer): void;
-  send(socket: number, bytes: Uint8Array, flags: number): void;
+  /** @returns the number of bytes that were sent */
+  send(socket: number, bytes: Uint8Array, flags: number): number;
   /** Fills `value` with an option of the socket. */
   getsockopt(socket: number, level: number, option: number, value: Buffer): void;
   close(socket: number): void;
@@ -53,7 +54,7 @@ export function loadLibc(subject: string): Libc {
   return {
     socket: (domain, type) => checked('socket', functions.socket(domain, type, 0)),
     connect: (socket, address) => void checked('connect', functions.connect(socket, address, address.length)),
-    send: (socket, bytes, flags) => void checked('send', functions.send(socket, bytes, BigInt(bytes.length), flags)),
+    send: (socket, bytes, flags) => checked('send', functions.send(socket, bytes, BigInt(bytes.length), flags)),
     getsockopt: (socket, level, option, value) => {
       length[0] = value.length;
       checked('getsockopt', functions.getsockopt(socket, level, option, value, length));

@@ -31,6 +31,8 @@ export interface Command {
    * reader`). When absent, the command stops in both cases. Either value also keeps it running through a full disk and other shortages.
    */
   readonly outlives?: 'its terminal' | 'any reader';
+  /** When true, output is dropped while its reader is 1 MiB behind. Default: true for a command with `outlives`. */
+  readonly printsLog?: boolean;
   /** True for a command that only has subcommands: it prints its help and fails. */
   readonly isGroup?: boolean;
   /** The names of the flags, for shell completion. */
@@ -59,6 +61,7 @@ export interface CommandDefinition<F extends Flags> {
   readonly handlesSignals?: boolean;
   readonly handlesHangup?: boolean;
   readonly outlives?: Command['outlives'];
+  readonly printsLog?: boolean;
   /** The exit code for an invalid flag; 1 by default. */
   readonly usageExitCode?: number;
   /** Resolves with the exit code, or with nothing after a success. */
@@ -67,12 +70,13 @@ export interface CommandDefinition<F extends Flags> {
 
 /** Defines a command that parses its flags before it runs. */
 export function defineCommand<const F extends Flags>(definition: CommandDefinition<F>): Subcommand {
-  const { usage, flags, handlesSignals = false, handlesHangup = false, outlives, usageExitCode = EXIT.failure } = definition;
+  const { usage, flags, handlesSignals = false, handlesHangup = false, outlives, printsLog, usageExitCode = EXIT.failure } = definition;
   const help = (program: string): string => formatHelp(usage, flags, program);
   return {
     handlesSignals,
     handlesHangup,
     ...(outlives !== undefined && { outlives }),
+    ...(printsLog !== undefined && { printsLog }),
     flagNames: Object.keys(flags),
     help,
     run: async (argv, io) => {

@@ -1,7 +1,8 @@
+import { MAX_UNREAD_BYTES } from '@lictor/base/system';
 import type { LogWriter } from '@lictor/telemetry';
 
 /** The most log text that is queued for a slow reader or disk. Further lines are dropped. */
-export const MAX_WAITING_BYTES = 1024 * 1024;
+export const MAX_WAITING_BYTES = MAX_UNREAD_BYTES;
 
 /** Notified once when lines begin to be lost, and once when writing works again. */
 export interface LossListener {

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@lictor/base/testing';
@@ -54,6 +54,21 @@ const archives = (): string[] =>
 
 /** https://developer.hashicorp.com/consul/docs/agent/config/cli-flags#_log_file */
 describe('the log file', () => {
+  it('is opened again after another program has moved, replaced or deleted it', async () => {
+    const path = join(folder, 'agent.log');
+    const file = createFile(path);
+    await writeLines(file, 'a');
+    renameSync(path, `${path}.2`);
+    await writeLines(file, 'b');
+    renameSync(path, `${path}.1`);
+    writeFileSync(path, '');
+    await writeLines(file, 'c');
+    expect(['agent.log.2', 'agent.log.1', 'agent.log'].map(text)).toEqual(['a\n', 'b\n', 'c\n']);
+    rmSync(path);
+    await writeLines(file, 'd');
+    expect([text('agent.log'), told]).toEqual(['d\n', []]);
+  });
+
   it.each([
     ['agent.log', 'agent.log', /^agent-\d{19}\.log$/],
     ['agent', 'agent', /^agent-\d{19}\.log$/],

@@ -1,5 +1,6 @@
-import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
 import type { Clock } from '@lictor/base';
+import { AppendFile } from '@lictor/base/system';
 import type { LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener } from './line-queue.ts';
 import { LogFileNames } from './log-file-names.ts';
@@ -27,7 +28,7 @@ const DEFAULT_ROTATE_MS = 24 * 3_600_000;
 const RETRY_MS = 1_000;
 
 interface CurrentFile {
-  readonly handle: FileHandle;
+  readonly handle: AppendFile;
   readonly startedMs: number;
   sizeBytes: number;
 }
@@ -78,7 +79,7 @@ export class RotatingLogFile implements LogWriter {
       this.#mayEndInsideLine = true;
       const failed = this.#current;
       this.#current = undefined;
-      await failed?.handle.close().catch(() => undefined);
+      await failed?.handle.close();
       throw error;
     }
   }
@@ -87,6 +88,8 @@ export class RotatingLogFile implements LogWriter {
   async #writeSome(lines: readonly string[], position: number): Promise<number> {
     const { rotateBytes } = this.#options;
     let file = (this.#current ??= await this.#open(true));
+    const handle = await file.handle.followPath();
+    if (handle !== file.handle) file = this.#current = this.#describe(handle);
     if (this.#isDue(file)) file = this.#current = await this.#rotate(file);
     const limitBytes = rotateBytes > 0 ? rotateBytes : Number.POSITIVE_INFINITY;
     let end = position;
@@ -97,28 +100,32 @@ export class RotatingLogFile implements LogWriter {
       file.sizeBytes += Buffer.byteLength(line);
     } while (end < lines.length && file.sizeBytes < limitBytes);
     // A full disk takes a part of a line, which would also spoil the first line after it.
-    await file.handle.appendFile(this.#mayEndInsideLine && !(await endsWithLine(this.#names.current)) ? `\n${text}` : text);
+    const isInsideLine = this.#mayEndInsideLine && file.handle.stats.isFile() && !(await endsWithLine(this.#names.current));
+    await file.handle.append(Buffer.from(isInsideLine ? `\n${text}` : text));
     this.#mayEndInsideLine = false;
     return end;
   }
 
-  #isDue({ sizeBytes, startedMs }: CurrentFile): boolean {
+  #isDue({ handle, sizeBytes, startedMs }: CurrentFile): boolean {
     const { rotateBytes, rotateDurationMs, clock } = this.#options;
-    if (sizeBytes === 0) return false;
+    if (sizeBytes === 0 || !handle.stats.isFile()) return false;
     const maxAgeMs = rotateDurationMs > 0 ? rotateDurationMs : DEFAULT_ROTATE_MS;
     return (rotateBytes > 0 && sizeBytes >= rotateBytes) || clock.now() - startedMs >= maxAgeMs;
   }
 
   /** Opens the file to append to it. */
   async #open(isFirst: boolean): Promise<CurrentFile> {
-    const { clock, mode = DEFAULT_MODE } = this.#options;
+    const { mode = DEFAULT_MODE } = this.#options;
     if (isFirst) {
       await mkdir(this.#names.folder, { recursive: true });
       await this.#prune();
     }
-    const handle = await open(this.#names.current, 'a', mode);
-    const { size, birthtimeMs } = await handle.stat();
-    return { handle, sizeBytes: size, startedMs: size > 0 && birthtimeMs > 0 ? birthtimeMs : clock.now() };
+    return this.#describe(await AppendFile.open(this.#names.current, mode));
+  }
+
+  #describe(handle: AppendFile): CurrentFile {
+    const { size, birthtimeMs } = handle.stats;
+    return { handle, sizeBytes: size, startedMs: size > 0 && birthtimeMs > 0 ? birthtimeMs : this.#options.clock.now() };
   }
 
   /** Rotates the file. When its folder is not writable, the file continues to grow. */

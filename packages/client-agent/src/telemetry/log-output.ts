@@ -1,6 +1,6 @@
 import { fstatSync, write } from 'node:fs';
 import { type Clock, messageOf } from '@lictor/base';
-import { stopBlocking } from '@lictor/base/system';
+import { standardOutput, writeFully } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { LogHub, type LogWriter } from '@lictor/telemetry';
 import { LineQueue, type LossListener, MAX_WAITING_BYTES } from './line-queue.ts';
@@ -15,9 +15,7 @@ const NO_LISTENER: LossListener = { onFailed: () => undefined, onRecovered: () =
  */
 export function createStreamWriter(fileDescriptor: 1 | 2, listener: LossListener = NO_LISTENER): LogWriter {
   if (isFile(fileDescriptor)) return new LineQueue((lines) => writeAll(fileDescriptor, lines.join('')), listener);
-  const stream = fileDescriptor === 1 ? process.stdout : process.stderr;
-  if (stream.isTTY) stopBlocking(stream);
-  return createBoundedWriter(stream, listener);
+  return createBoundedWriter(standardOutput(fileDescriptor), listener);
 }
 
 /** The part of a Node stream that a writer uses. */
@@ -60,9 +58,8 @@ function isFile(fileDescriptor: number): boolean {
   }
 }
 
-async function writeAll(fileDescriptor: number, text: string): Promise<void> {
-  let rest = Buffer.from(text);
-  while (rest.length > 0) rest = rest.subarray(await writeOnce(fileDescriptor, rest));
+function writeAll(fileDescriptor: number, text: string): Promise<void> {
+  return writeFully(Buffer.from(text), (rest) => writeOnce(fileDescriptor, rest));
 }
 
 function writeOnce(fileDescriptor: number, bytes: Uint8Array): Promise<number> {

@@ -1,6 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { constants, mkdirSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { logged } from '../testing/logs.ts';
 import { TestTelemetry } from '../testing/telemetry.ts';
@@ -56,6 +60,29 @@ describe('the access log of proxy-defaults', () => {
     web.send({ target: '/kept' });
     await web.telemetry.stop();
     expect(readFileSync(Path, 'utf8')).toBe('/kept\n');
+  });
+
+  it('writes to a new file after log rotation has moved the old one', async () => {
+    const Path = temporary('access.log');
+    const web = logging({ Type: 'file', Path, TextFormat: '%REQ(:PATH)%' });
+    web.send({ target: '/old' });
+    await expect.poll(() => readFileSync(Path, 'utf8')).toBe('/old\n');
+    renameSync(Path, `${Path}.1`);
+    web.send({ target: '/new' });
+    await web.telemetry.stop();
+    expect(readFileSync(Path, 'utf8')).toBe('/new\n');
+  });
+
+  it('leaves the thread pool free while the logs of many proxies wait for a named pipe', async () => {
+    const { clock, logger } = new TestTelemetry();
+    const path = temporary('pipe');
+    execFileSync('mkfifo', [path]);
+    const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const files = Array.from({ length: 8 }, () => new LogFile(path, clock, logger));
+    for (const file of files) file.writeLine('x'.repeat(99_999));
+    for (let turn = 0; turn < 50; turn++) await stat(path);
+    const [read] = await Promise.all([text(new Socket({ fd, writable: false })), ...files.map((file) => file.close())]);
+    expect(read.length).toBe(800_000);
   });
 
   it('survives an invalid file path', async () => {

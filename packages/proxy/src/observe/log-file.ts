@@ -1,5 +1,7 @@
-import { createWriteStream, type WriteStream } from 'node:fs';
+import { Writable } from 'node:stream';
+import { callbackify } from 'node:util';
 import type { Clock, Logger } from '@lictor/base';
+import { AppendFile } from '@lictor/base/system';
 
 export const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 export const REOPEN_DELAY_MS = 10_000;
@@ -9,7 +11,7 @@ export class LogFile {
   readonly path: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  #stream: WriteStream;
+  #stream: Writable;
   #failedMs = Infinity;
   #lostLines = 0;
 
@@ -32,10 +34,22 @@ export class LogFile {
     return new Promise((resolve) => this.#stream.end(() => resolve()));
   }
 
-  #open(): WriteStream {
+  #open(): Writable {
     this.#failedMs = Infinity;
-    return createWriteStream(this.path, { flags: 'a', mode: 0o640 })
-      .on('ready', () => this.#reportLoss())
+    let file: AppendFile | undefined;
+    const open = async (): Promise<void> => {
+      file = await AppendFile.open(this.path, 0o640);
+      this.#reportLoss();
+    };
+    const append = async (lines: readonly { readonly chunk: Buffer }[]): Promise<void> => {
+      file = await file?.followPath();
+      await file?.append(Buffer.concat(lines.map(({ chunk }) => chunk)));
+    };
+    const close = async (error: Error | null): Promise<void> => {
+      await file?.close();
+      if (error !== null) throw error;
+    };
+    return new Writable({ construct: callbackify(open), writev: callbackify(append), destroy: callbackify(close) })
       .on('drain', () => this.#reportLoss())
       .on('error', (error) => {
         this.#failedMs = this.#clock.monotonic();

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { bindToAsyncContext, descriptorOf, listenerHandleOf, plainSocketOf, readInto, stopBlocking } from './handles.ts';
+import { bindToAsyncContext, descriptorOf, listenerHandleOf, plainSocketOf, readInto, setBlocking } from './handles.ts';
 import { canMoveSockets } from './move-socket.ts';
 
 it.runIf(process.platform !== 'win32' && Number.parseInt(process.versions.node) >= 26)(
@@ -38,7 +38,7 @@ it('says once what is off without a part, and nothing about a closed socket', ()
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
   bindToAsyncContext(new Socket());
   const socket = Object.assign(new Socket(), { _handle: {} });
-  stopBlocking(socket);
-  stopBlocking(socket);
+  setBlocking(socket, false);
+  setBlocking(socket, false);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('lacks setBlocking, so this is off: logging to a'), 'LictorWarning']]);
 });

@@ -63,9 +63,9 @@ export function bindToAsyncContext(socket: Server | Socket): void {
   handle?.asyncReset(handle);
 }
 
-/** Makes writes to a terminal asynchronous. Node's synchronous writes would stop the whole process with the terminal. */
-export function stopBlocking(terminal: Socket): void {
-  handleWith(terminal, 'setBlocking')?.setBlocking(false);
+/** Clears or sets O_NONBLOCK on a terminal, pipe or socket. */
+export function setBlocking(output: Socket, isBlocking: boolean): void {
+  handleWith(output, 'setBlocking')?.setBlocking(isBlocking);
 }
 
 /** Returns the TCP socket below an accepted TLS socket. */

@@ -50,11 +50,11 @@ function mostThreads(concurrency: number): number {
 }
 
 function envoyLauncher(args: readonly string[], io: Io): EnvoyLauncher {
-  // Signals are not forwarded, because Envoy has to keep running for the grace period. The variables with credentials are removed too.
+  // Envoy has to keep running for the grace period, so it gets only the signal that reopens its access logs. It needs no credentials.
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => !name.startsWith('DP_CREDENTIAL_')));
   return {
     args,
     find: (path) => findEnvoyBinary(path, io),
-    start: (launch) => startEnvoy(launch, { ...io, env, onSignal: () => () => undefined }),
+    start: (launch) => startEnvoy(launch, { ...io, env, onSignal: (listener) => io.onSignal(listener, ['SIGUSR1']) }),
   };
 }

@@ -17,6 +17,7 @@ Usage: {program} dev [options]
   NO_COLOR turns the colors of the log off. See docs/guides/dev.md.
 `,
   handlesSignals: true,
+  printsLog: true,
   flags: {
     demo: booleanFlag('Run a shop of a dozen services instead of the project in this folder.'),
     'http-port': { ...portFlag('Serve the API and the UI on this port if it is free, and else on another. Default: 8500.'), initial: 8500 },

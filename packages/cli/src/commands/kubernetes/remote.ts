@@ -85,6 +85,7 @@ Usage: {program} kubernetes ui [options]
     'no-browser': booleanFlag('Only print the address.'),
   },
   handlesSignals: true,
+  printsLog: true,
   run: async ({ flags, args, io }) => {
     limitArguments(args, 0);
     using release = await openRemote(flags, io, flags.port);

@@ -26,6 +26,7 @@ Usage: {program} migrate sync -consul-http-addr ADDRESS [options]
     'log-json': booleanFlag('Write the log as JSON.'),
   },
   handlesSignals: true,
+  printsLog: true,
   run: async ({ flags, given, args, io, client }) => {
     limitArguments(args, 0);
     if (flags['snapshot-index'] < 0) throw new CommandFailure('-snapshot-index cannot be negative');

@@ -71,7 +71,7 @@ export function standardStreamsOf(io: Io): NonNullable<ProxyDeps['standardStream
 }
 
 /**
- * Returns a function that writes a line. The stream's writer is created at the first line, because creating it changes a terminal's mode.
+ * Returns a function that writes a line. The stream's writer is created at the first line, because most proxies use only one of the streams.
  */
 function lineWriter(io: Io, name: StreamName): (line: string) => void {
   let writer: { write(text: string): void } | undefined;

@@ -1,4 +1,4 @@
-import { FakeClock, MemoryLogger } from '@lictor/base/testing';
+import { FakeClock, MemoryLogger } from './testing/index.ts';
 import { describe, expect, it } from 'vitest';
 import { RateLimitedLog } from './rate-limited-log.ts';
 
