@@ -6,11 +6,12 @@ import {
   type Server as TlsServer,
   type TLSSocket,
 } from 'node:tls';
-import type { Clock, Logger } from '@lictor/base';
+import { type Clock, type Logger, RateLimitedLog } from '@lictor/base';
 import type { AgentTlsStore, RuntimeConfig } from '@lictor/config/internal';
 import { loadTlsFiles, secureContextOptions, type TlsMaterial } from '@lictor/pki/tls';
 import { Secret } from '@lictor/protocol/internal';
 import type { HttpsIdentity } from '../contracts/index.ts';
+import { refuseHandshake } from '../refuse-handshake.ts';
 
 /**
  * A service that shares the TLS port under a server name of its own. It authenticates its callers itself: `verify_incoming` does not apply
@@ -50,8 +51,9 @@ export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => 
     const issued = useAutoCert && files.certPem === '' ? httpsIdentity?.current() : undefined;
     return secureContextOptions(tls, issued === undefined ? files : { ...issued, caPems: [...files.caPems, ...issued.caPems] });
   };
+  const log = new RateLimitedLog(logger, clock);
   let context = loadContext();
-  const open = (): TlsServer => createHandshaker(context, { verifyIncoming, sniService: deps.sniService }, accept);
+  const open = (): TlsServer => createHandshaker(context, { verifyIncoming, sniService: deps.sniService }, log, accept);
   // Most servers have this port open and never use it, so without a certificate TLS is set up for the first connection.
   let handshaker = context.cert === undefined ? undefined : open();
   const server = createServer({ noDelay: true }, (socket) => void (handshaker ??= open()).emit('connection', socket));
@@ -68,6 +70,7 @@ export function createTlsPort(deps: TlsPortDeps, accept: (socket: TLSSocket) => 
 function createHandshaker(
   context: SecureContextOptions,
   { verifyIncoming, sniService }: { readonly verifyIncoming: boolean } & Pick<TlsPortDeps, 'sniService'>,
+  log: RateLimitedLog,
   accept: (socket: TLSSocket) => void,
 ): TlsServer {
   const server = createTlsServer({
@@ -79,13 +82,13 @@ function createHandshaker(
     rejectUnauthorized: false,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
   });
-  server.on('tlsClientError', (_error, socket) => socket.destroy());
+  server.on('tlsClientError', (error, socket) => refuseHandshake(socket, log, error));
   server.on('secureConnection', (socket) => {
     socket.on('error', () => socket.destroy());
     if (socket.servername && sniService?.secureContextFor(socket.servername) !== undefined) sniService.accept(socket);
     // Node reports a resumed session as authorised even when it never had a certificate.
     else if (!verifyIncoming || (socket.authorized && socket.getPeerX509Certificate() !== undefined)) accept(socket);
-    else socket.destroy();
+    else refuseHandshake(socket, log);
   });
   return server;
 }

@@ -1,12 +1,13 @@
 import { createServer as createHttpServer, type RequestListener, type Server as HttpServer, type ServerOptions } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import type { Logger } from '@lictor/base';
+import { type Clock, type Logger, RateLimitedLog } from '@lictor/base';
 import { plainSocketOf } from '@lictor/base/system';
 import type { AgentTlsStore, ListenAddress, RuntimeConfig } from '@lictor/config/internal';
 import { secureContextOptions } from '@lictor/pki/tls';
 import type { HttpsIdentity } from '../contracts/index.ts';
 import { listenOn } from '../listen.ts';
+import { refuseHandshake } from '../refuse-handshake.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
 import { isLongUploadTimeout } from './request/long-upload.ts';
 
@@ -44,8 +45,9 @@ export async function openListeners(
   onRequest: RequestListener,
   prepare: (server: HttpServer) => void,
   certificates: HttpsCertificates,
-  logger: Logger,
+  { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
 ): Promise<Listener[]> {
+  const log = new RateLimitedLog(logger, clock);
   const open: Listener[] = [];
   const listen = async (server: HttpServer, scheme: 'http' | 'https', address: ListenAddress): Promise<void> => {
     prepare(server);
@@ -53,7 +55,7 @@ export async function openListeners(
   };
   try {
     for (const address of config().httpListen) await listen(createPlain(config(), onRequest), 'http', address);
-    for (const address of config().httpsListen) await listen(createTls(config, onRequest, certificates), 'https', address);
+    for (const address of config().httpsListen) await listen(createTls(config, onRequest, certificates, log), 'https', address);
   } catch (error) {
     for (const { server } of open) server.close();
     throw error;
@@ -65,7 +67,12 @@ function createPlain(config: RuntimeConfig, onRequest: RequestListener): HttpSer
   return configure(createHttpServer(serverOptions(config), onRequest));
 }
 
-function createTls(config: () => RuntimeConfig, onRequest: RequestListener, certificates: HttpsCertificates): HttpServer {
+function createTls(
+  config: () => RuntimeConfig,
+  onRequest: RequestListener,
+  certificates: HttpsCertificates,
+  log: RateLimitedLog,
+): HttpServer {
   const { http } = config();
   const server = createHttpsServer(
     {
@@ -79,7 +86,7 @@ function createTls(config: () => RuntimeConfig, onRequest: RequestListener, cert
   );
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     if (error.code === 'ERR_SSL_HTTP_REQUEST') answerPlainRequest(socket);
-    else socket.destroy();
+    else refuseHandshake(socket, log, error);
   });
   const renew = (): void => server.setSecureContext(secureContext(config(), certificates));
   const unsubscribers = [certificates.files.onChange(renew), certificates.identity?.onChange(renew)];

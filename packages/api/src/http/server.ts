@@ -37,7 +37,7 @@ export async function startHttpApi(deps: ApiDeps): Promise<HttpApi> {
       cap.watch(server);
     },
     { files: deps.tls, identity: deps.httpsIdentity },
-    deps.logger,
+    deps,
   );
   return {
     addresses: listeners.map((listener) => listener.address),

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TlsOptions, type TLSSocket } from 'node:tls';
 import { type Clock, messageOf, type Timer } from '@lictor/base';
+import { refusedCertificateOf } from '@lictor/base/system';
 import { type Counter, OWN_COUNTERS } from '../counters/counter.ts';
 import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
 
@@ -165,6 +166,9 @@ export class TlsAcceptor {
     const key = connectionKey(socket);
     const handshake = this.#unfinished.get(key);
     socket.on('error', () => undefined).destroy();
+    // The socket of a refused certificate has closed by now, which has ended its handshake as a hang-up.
+    const refused = refusedCertificateOf(socket);
+    if (refused !== undefined) return this.#deps.onFailure({ kind: 'failed', ...refused });
     if (handshake === undefined) return;
     this.#fail(key, handshake, 'code' in error && error.code === 'ECONNRESET' ? 'hung-up' : 'failed', error.message);
   }

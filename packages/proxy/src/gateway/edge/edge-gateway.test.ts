@@ -14,6 +14,7 @@ import { prometheusText } from '../../observe/admin-endpoint.ts';
 import { probe, send } from '../../testing/callee.ts';
 import { startEdge } from '../../testing/edge.ts';
 import { hostCertificate } from '../../testing/host-certificate.ts';
+import { logged } from '../../testing/logs.ts';
 
 const [a, b] = await Promise.all([hostCertificate('a.test'), hostCertificate('b.test')]);
 const Certificates = Object.entries({ a, b }).map(([Name, { pair }]) => ({
@@ -43,6 +44,13 @@ describe('an edge gateway', () => {
     const ask = (host: string) => once(client.request({ ':authority': host }).resume(), 'response').then(([head]) => head[':status']);
     expect([await ask('a.test'), await ask('B.test:443'), socket.alpnProtocol]).toEqual([200, 421, 'h2']);
     expect(callee.seen).toMatchObject([{ headers: { 'x-forwarded-proto': 'https' } }]);
+  });
+
+  it('logs why it refuses a client certificate, because Node sends no alert', async () => {
+    const { callee, dial } = await startEdge({ Certificates, ClientCA: a.ca });
+    await closed(connect({ socket: await dial(), ...FOR_A, cert: b.pair.Certificate, key: b.pair.PrivateKey }).resume());
+    const { fields } = await logged(callee.log, 'TLS handshake failed');
+    expect(fields).toEqual({ error: expect.stringMatching(/^failed to verify the client certificate: [A-Z_]+$/), from: '127.0.0.1' });
   });
 
   it('relays megabytes and a half-close over TLS, and lets the service speak first', async () => {
