@@ -23,7 +23,10 @@ export interface Proxy {
   start(): void;
   /** Resolves when the proxy has its certificate and its listeners are open. Rejects when the public listener cannot open. */
   readonly ready: Promise<void>;
-  /** Stops accepting connections, waits for open streams up to the drain timeout, then closes them. A second call closes them at once. */
+  /**
+   * Stops accepting connections, waits for open streams up to the drain timeout, then closes them. A second call closes them at once. The
+   * upstreams accept connections until the inbound streams have ended.
+   */
   stop(): Promise<void>;
   /** Port of the public listener; undefined while it is not open. */
   readonly publicPort: number | undefined;
@@ -42,6 +45,8 @@ export interface HostedProxy extends Proxy {
   /** Why the proxy cannot listen or gets no snapshots, or empty. The proxy keeps trying. */
   readonly problem: string;
   readonly isServing: boolean;
+  /** Frees the addresses of the upstreams during a drain, which would keep them until its inbound streams have ended. */
+  stopUpstreams(): void;
 }
 
 export interface ThreadedProxyDeps extends HostedProxyDeps {
@@ -183,6 +188,7 @@ export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps
       stopping ??= drain();
       return stopping;
     },
+    stopUpstreams: () => runtime?.stopUpstreams(),
     get observed() {
       return runtime?.context;
     },

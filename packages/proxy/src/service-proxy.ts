@@ -7,6 +7,7 @@ import { ExposedPaths } from './expose/exposed-paths.ts';
 import { GatewayHost } from './gateway/gateway-host.ts';
 import type { HostedProxyDeps, ProxyOptions } from './options.ts';
 import { InboundListeners } from './runtime/inbound-listeners.ts';
+import { InboundThreads } from './runtime/inbound-threads.ts';
 import { createServiceContext, type ServiceContext } from './runtime/service-context.ts';
 import { UpstreamListeners } from './runtime/upstream-listeners.ts';
 import type { Shed } from './sockets/shed.ts';
@@ -30,6 +31,7 @@ export class ServiceProxy {
   readonly gatewayHost: GatewayHost;
   readonly exposedPaths: ExposedPaths;
   readonly #transparent: TransparentMode;
+  readonly #inboundThreads: InboundThreads;
   readonly #events: ServiceProxyEvents;
   readonly #abort = new AbortController();
   #config: ProxyConfig | undefined;
@@ -45,6 +47,7 @@ export class ServiceProxy {
     this.gatewayHost = new GatewayHost(this.context, options);
     this.exposedPaths = new ExposedPaths(this.context);
     this.#transparent = new TransparentMode(this.context);
+    this.#inboundThreads = new InboundThreads(this.context.counters);
     this.context.outboundError = () => this.#transparent.error;
     this.context.mesh.observe({ onCredentials: () => this.#serveSoon() });
     // A successor takes no connection from its predecessor before it can serve it.
@@ -102,13 +105,21 @@ export class ServiceProxy {
     });
   }
 
+  /** Begins the drain. The upstreams stay open, because the application may need them to finish its inbound requests. */
   stopAccepting(): void {
     this.context.isDraining = true;
     this.inboundListeners.stopAccepting();
-    this.upstreamListeners.stopAccepting();
-    this.#transparent.stopAccepting();
     this.gatewayHost.listeners.stopAccepting();
     this.exposedPaths.listeners.stopAccepting();
+    // After a handover, the successor serves the application.
+    if (this.context.sockets.isShared() || this.context.hasStoppedUpstreams) this.stopUpstreams();
+  }
+
+  /** Stops accepting the application's connections. */
+  stopUpstreams(): void {
+    this.context.hasStoppedUpstreams = true;
+    this.upstreamListeners.stopAccepting();
+    this.#transparent.stopAccepting();
   }
 
   /** The connections that a drain waits for. */
@@ -118,18 +129,16 @@ export class ServiceProxy {
     return context.registry.size + upstreamListeners.httpConnections + others;
   }
 
-  /** Resolves when the streams have ended, after `stopAccepting`. */
+  /** Finishes the drain after `stopAccepting`: waits for the inbound streams, then stops the upstreams and waits for their streams. */
   async whenDrained(): Promise<void> {
     const { context, inboundListeners, upstreamListeners, gatewayHost, exposedPaths } = this;
     // During a handover, a connection that was accepted a moment ago is served too, although it is no stream yet.
     const accepted = context.sockets.isShared() ? [inboundListeners.whenIdle(), upstreamListeners.whenIdle()] : [];
-    await Promise.all([
-      ...accepted,
-      upstreamListeners.whenHttpClosed(),
-      this.#transparent.whenIdle(),
-      gatewayHost.listeners.whenDrained(),
-      exposedPaths.listeners.whenDrained(),
-    ]);
+    await Promise.all([...accepted, gatewayHost.listeners.whenDrained(), exposedPaths.listeners.whenDrained()]);
+    await context.registry.whenNoInbound();
+    await this.#inboundThreads.leaveAndWait(this.#abort.signal);
+    if (!this.context.hasStoppedUpstreams) this.stopUpstreams();
+    await Promise.all([upstreamListeners.whenHttpClosed(), this.#transparent.whenIdle()]);
     await context.registry.whenEmpty();
   }
 
@@ -144,6 +153,8 @@ export class ServiceProxy {
 
   close(): void {
     this.#abort.abort();
+    this.#inboundThreads.leave();
+    if (!this.context.hasStoppedUpstreams) this.stopUpstreams();
     this.context.mesh.close('proxy is shutting down');
     this.#tick?.cancel();
     this.#flush();
@@ -159,7 +170,7 @@ export class ServiceProxy {
     this.#enqueue(() => this.#serve());
   }
 
-  /** Runs a step that may open listeners after the earlier steps. No listener stays open once the proxy drains. */
+  /** Runs a step that may open listeners after the earlier steps. A drain also stops the listeners that the step opens. */
   #enqueue(step: () => Promise<void>): void {
     const isDraining = (): boolean => this.context.isDraining;
     this.#applying = this.#applying.then(async () => {

@@ -4,10 +4,11 @@ import { representedBy } from '@lictor/mesh/internal';
 import { AdminEndpoint, type AdminView, prometheusText } from '../observe/admin-endpoint.ts';
 import { nodeMetrics, type ProxySummary } from '../observe/node-metrics.ts';
 import { type ProxyStatus, proxyStatus } from '../observe/status.ts';
-import type { ProxyDeps, ProxyOptions } from '../options.ts';
+import { DEFAULT_DRAIN_TIMEOUT_MS, type ProxyDeps, type ProxyOptions } from '../options.ts';
 import type { ThreadedProxyDeps } from '../proxy.ts';
 import { containedSockets } from '../runtime/faults.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import { drainCallersFirst, shareUpstreamAddress } from './drain-order.ts';
 import { type ListedProxy, reasonToLeave, type Registrations } from './registrations.ts';
 import { SupervisedProxy } from './supervised-proxy.ts';
 
@@ -36,6 +37,11 @@ export interface NodeProxyStatus {
   readonly Left: readonly { readonly ID: string; readonly Reason: string }[];
 }
 
+interface ServedProxy {
+  listed: ListedProxy;
+  readonly proxy: SupervisedProxy;
+}
+
 /**
  * Serves all sidecars and gateways of one agent in this process.
  *
@@ -45,9 +51,9 @@ export interface NodeProxyStatus {
 export class NodeProxy {
   readonly #options: NodeProxyOptions;
   readonly #deps: NodeProxyDeps;
-  readonly #served = new Map<string, { readonly listed: ListedProxy; readonly proxy: SupervisedProxy }>();
+  readonly #served = new Map<string, ServedProxy>();
   /** Removed proxies, each with a promise that resolves when it has drained. */
-  readonly #draining = new Map<SupervisedProxy, Promise<void>>();
+  readonly #draining = new Map<ServedProxy, Promise<void>>();
   readonly #admin: AdminEndpoint;
   readonly #abort = new AbortController();
   #left: ReadonlyMap<string, string> = new Map();
@@ -70,11 +76,12 @@ export class NodeProxy {
 
   /** Drains all proxies. A second call closes their connections at once. */
   async stop(): Promise<void> {
-    if (this.#state === 'draining') for (const proxy of this.#draining.keys()) void proxy.stop();
+    const isRepeated = this.#state === 'draining';
     this.#state = 'draining';
     this.#abort.abort();
     this.#admin.beginDrain();
-    for (const id of this.#served.keys()) this.#remove(id);
+    if (isRepeated) this.#closeAll();
+    else await this.#drainAll();
     await Promise.all(this.#draining.values());
     await this.#admin.stop();
   }
@@ -123,12 +130,14 @@ export class NodeProxy {
     const { registrations, logger } = this.#deps;
     const all = new Map((await registrations.list(signal)).map((listed) => [listed.ID, listed]));
     const left = this.#findExcluded(all.values());
-    for (const [id, { listed }] of this.#served) {
+    for (const [id, served] of this.#served) {
+      const { listed } = served;
       const now = all.get(id);
       const isOver = now === undefined ? await registrations.isGone(listed, signal) : left.has(id) || !isSameProxy(listed, now);
-      if (!isOver) continue;
-      logger.info('stopping proxy', { proxy: id });
-      this.#remove(id);
+      if (isOver) {
+        logger.info('stopping proxy', { proxy: id });
+        void this.#remove(id);
+      } else if (now !== undefined) served.listed = now;
     }
     signal.throwIfAborted();
     for (const [id, listed] of all) if (!left.has(id) && !this.#served.has(id)) this.#add(listed);
@@ -161,17 +170,39 @@ export class NodeProxy {
     // One OTEL_SERVICE_NAME would give the spans of all services the same name.
     const options = { ...common, environment: { ...environment, OTEL_SERVICE_NAME: undefined } };
     const proxy = new SupervisedProxy(listed.ID, service, options, this.#depsOf(listed));
+    // The new application must not reach a draining proxy, which would call with the identity of its own service.
+    for (const old of this.#draining.keys()) if (shareUpstreamAddress(old.listed, listed)) old.proxy.stopUpstreams();
     this.#served.set(listed.ID, { listed, proxy });
     this.#deps.logger.info('starting proxy', { proxy: listed.ID, service });
     proxy.start();
   }
 
-  #remove(id: string): void {
-    const proxy = this.#served.get(id)?.proxy;
-    if (proxy === undefined) return;
+  /** Resolves when the proxy has drained. */
+  async #remove(id: string): Promise<void> {
+    const served = this.#served.get(id);
+    if (served === undefined) return;
     this.#served.delete(id);
-    const drained = proxy.stop().then(() => void this.#draining.delete(proxy));
-    this.#draining.set(proxy, drained);
+    const drained = served.proxy.stop().then(() => void this.#draining.delete(served));
+    this.#draining.set(served, drained);
+    await drained;
+  }
+
+  /** A proxy waits for its callers for at most half of the timeout, so that its own streams get the other half. */
+  async #drainAll(): Promise<void> {
+    const { clock } = this.#deps;
+    const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = this.#options;
+    const overdue = Promise.withResolvers<void>();
+    // After a handover, the successor serves the callers.
+    if (this.#socketsOf('').isShared()) overdue.resolve();
+    const timers = [clock.setTimer(drainTimeoutMs / 2, overdue.resolve), clock.setTimer(drainTimeoutMs, () => this.#closeAll())];
+    const proxies = [...this.#served.values()].map(({ listed }) => listed);
+    await drainCallersFirst(proxies, overdue.promise, ({ ID }) => this.#remove(ID));
+    for (const timer of timers) timer.cancel();
+  }
+
+  #closeAll(): void {
+    for (const id of this.#served.keys()) void this.#remove(id);
+    for (const { proxy } of this.#draining.keys()) void proxy.stop();
   }
 
   #depsOf(listed: ListedProxy): ThreadedProxyDeps {

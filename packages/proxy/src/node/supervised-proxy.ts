@@ -59,6 +59,10 @@ export class SupervisedProxy {
     if (this.#proxy !== undefined) await this.#end(this.#proxy);
   }
 
+  stopUpstreams(): void {
+    this.#proxy?.stopUpstreams();
+  }
+
   #onFault(proxy: HostedProxy, startedMs: number, error: unknown): void {
     const { clock, random, logger } = this.#deps;
     const fields = { error: messageOf(error), ...(error instanceof Error && { stack: error.stack }) };

@@ -46,6 +46,8 @@ export interface ServiceContext {
   /** Whether the proxy has its certificate and its listeners are open. */
   isReady: boolean;
   isDraining: boolean;
+  /** Whether the drain has reached the upstreams, which follow the inbound streams. */
+  hasStoppedUpstreams: boolean;
   /** Reports a gateway's listeners and problems for `/status`. A sidecar leaves it unset. */
   gatewayReport?: () => GatewayReport;
   /** Why the outbound listener of transparent mode is not open, or empty. */
@@ -97,5 +99,6 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     },
     isReady: false,
     isDraining: false,
+    hasStoppedUpstreams: false,
   };
 }

@@ -187,6 +187,19 @@ describe.runIf(canMoveSockets())('a sidecar with two threads', () => {
     expect(sidecar.accessRecords).toMatchObject([{ outcome: 'closed' }]);
   });
 
+  it.each([0, 1])('keeps its upstream open in both threads while it drains inbound stream %i', async (kept) => {
+    const sidecar = await startTcp();
+    const inbound = [await greeted(sidecar.call()), await greeted(sidecar.call())];
+    const stopped = sidecar.proxy.stop();
+    await logged(sidecar.log, 'draining');
+    await closed(inbound[1 - kept]!.end());
+    const calls = [await greeted(sidecar.dial()), await greeted(sidecar.dial()), await greeted(sidecar.dial())];
+    await closed(inbound[kept]!.end());
+    await expect.poll(() => sidecar.dial().then((socket) => void socket.destroy(), String)).toContain('ECONNREFUSED');
+    for (const call of calls) call.end();
+    await stopped;
+  });
+
   it("loses only a dead worker's connections, and gets back what they had taken of the limits", async () => {
     const sidecar = await start({ config: { limits: [{ max_connections: 1 }] } }, 2);
     const held = holdRequests(sidecar);

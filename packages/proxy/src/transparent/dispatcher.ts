@@ -145,7 +145,7 @@ export class Dispatcher {
       return this.#isMeshOnly ? notFound : (outside ??= this.#passthrough.handlerFor(socket, dialled));
     };
     const served = this.#byHost.serve(socket, (request, response) => handlerOf(request.authority)(request, response));
-    if (this.#context.isDraining) served.drain();
+    if (this.#context.hasStoppedUpstreams) served.drain();
   }
 
   #relayOutside(socket: Socket, dialled: OriginalDestination): void {

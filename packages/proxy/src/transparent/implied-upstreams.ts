@@ -58,7 +58,7 @@ export class ImpliedUpstreams {
     const http = this.#http.get(called);
     if (http === undefined) return this.#relay(socket, called, called.upstream);
     const served = http.serve(socket, called.handler);
-    if (this.#context.isDraining) served.drain();
+    if (this.#context.hasStoppedUpstreams) served.drain();
   }
 
   /** Relays a connection by mutual TLS to the very instance that was dialled, without routes or balancing. */

@@ -29,7 +29,9 @@ export class StreamRegistry {
   readonly #byPeer = new Map<string, Set<OpenStream>>();
   readonly #plaintext = new Set<PlaintextStream>();
   #size = 0;
+  #inbound = 0;
   #onEmpty: (() => void)[] = [];
+  readonly #onNoInbound: (() => void)[] = [];
 
   get size(): number {
     return this.#size;
@@ -41,6 +43,7 @@ export class StreamRegistry {
       this.#byPeer.set(key, (this.#byPeer.get(key) ?? new Set<OpenStream>()).add(stream));
     } else this.#plaintext.add(stream);
     this.#size++;
+    if (isInbound(stream)) this.#inbound++;
     // A stream that was connecting when the suspension began is closed, but only after its owner has finished setting it up.
     const reason = this.suspension;
     if (reason !== undefined) queueMicrotask(() => stream.close(reason));
@@ -55,6 +58,7 @@ export class StreamRegistry {
       if (streams.size === 0) this.#byPeer.delete(key);
     } else if (!this.#plaintext.delete(stream)) return;
     this.#size--;
+    if (isInbound(stream) && --this.#inbound === 0) for (const resolve of this.#onNoInbound.splice(0)) resolve();
     if (this.#size > 0) return;
     const waiting = this.#onEmpty;
     this.#onEmpty = [];
@@ -88,6 +92,16 @@ export class StreamRegistry {
     if (this.#size === 0) return Promise.resolve();
     return new Promise((resolve) => this.#onEmpty.push(resolve));
   }
+
+  /** Resolves once no inbound stream is open. */
+  whenNoInbound(): Promise<void> {
+    if (this.#inbound === 0) return Promise.resolve();
+    return new Promise((resolve) => this.#onNoInbound.push(resolve));
+  }
+}
+
+function isInbound(stream: OpenStream | PlaintextStream): boolean {
+  return !('peer' in stream) || stream.direction === 'inbound';
 }
 
 function keyOf(stream: OpenStream): string {
