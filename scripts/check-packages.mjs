@@ -39,7 +39,10 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => p
 
 install();
 step('packing');
-const names = readdirSync(join(ROOT, 'packages')).filter((name) => manifestOf(join(ROOT, 'packages', name)).private !== true);
+const names = readdirSync(join(ROOT, 'packages'), { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .map(({ name }) => name)
+  .filter((name) => manifestOf(join(ROOT, 'packages', name)).private !== true);
 pnpm(['--reporter=silent', '-r', ...names.map((name) => `--filter=@lictor/${name}`), 'pack', '--pack-destination', folder]);
 const tarballs = readdirSync(folder).map((name) => join(folder, name));
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { PACKAGE_FOLDERS } from './support/packages.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
@@ -151,7 +152,7 @@ interface SourceFile {
   readonly imports: readonly string[];
 }
 
-const files = readdirSync(join(ROOT, 'packages')).flatMap((name) => sourcesOf(name));
+const files = PACKAGE_FOLDERS.flatMap((name) => sourcesOf(name));
 const production = files.filter((file) => !/\.test\.ts$|\/testing\//.test(file.path));
 
 describe('packages', () => {

@@ -1,9 +1,10 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { LICTOR_VERSION } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { PACKAGE_FOLDERS } from './support/packages.ts';
 
 // Installations for other systems cannot run here, so the lockfile and the packages are checked for their native parts.
 // scripts/check-packages.mjs installs and runs the packages on this system.
@@ -35,7 +36,7 @@ interface Lockfile {
 
 const lock = parse(readFileSync(join(ROOT, 'pnpm-lock.yaml'), 'utf8')) as Lockfile;
 const root = manifestOf(ROOT);
-const packages = readdirSync(join(ROOT, 'packages')).map((name) => manifestOf(join(ROOT, 'packages', name)));
+const packages = PACKAGE_FOLDERS.map((name) => manifestOf(join(ROOT, 'packages', name)));
 const cli = packages.find(({ name }) => name === '@lictor/cli');
 
 /** Optional dependencies that exist for some systems only, by the package that depends on them. */

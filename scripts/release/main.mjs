@@ -69,7 +69,7 @@ async function writeChart() {
 function writeNpmTarballs() {
   step('packing for npm');
   const packages = join(release.clone, 'packages');
-  const manifests = readdirSync(packages).map((name) => JSON.parse(readFileSync(join(packages, name, 'package.json'), 'utf8')));
+  const manifests = globSync('*/package.json', { cwd: packages }).map((file) => JSON.parse(readFileSync(join(packages, file), 'utf8')));
   const filters = manifests.filter((manifest) => manifest.private !== true).map(({ name }) => `--filter=${name}`);
   for (const selection of [['--recursive', ...filters], []]) {
     pnpm([

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { PACKAGE_FOLDERS } from '../support/packages.ts';
 
 /** Code that the sources must not contain, because it can cause whole classes of vulnerabilities. */
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -15,7 +16,7 @@ interface Ban {
 /** These packages run only on developers' machines. */
 const PRIVATE = new Set(['bench', 'conformance', 'test-kit']);
 
-const packages = readdirSync(join(ROOT, 'packages')).filter((name) => !PRIVATE.has(name));
+const packages = PACKAGE_FOLDERS.filter((name) => !PRIVATE.has(name));
 const sources = packages.flatMap((name) => {
   const folder = join('packages', name, 'src');
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { PACKAGE_FOLDERS } from '../support/packages.ts';
 import { ROOT } from './sources.ts';
 
 const REEXPORTED = /^export (?:type )?\* from '(.+)';/gm;
@@ -9,7 +10,7 @@ const DECLARED = /^export (?:declare )?(?:abstract )?(?:async )?(?:function\*?|c
 
 /** Returns every exported name of the public packages, types included, such as `@lictor/sdk createClient`. */
 export function exportEntries(): string[] {
-  return readdirSync(join(ROOT, 'packages')).flatMap((folder) => {
+  return PACKAGE_FOLDERS.flatMap((folder) => {
     const manifest = JSON.parse(readFileSync(join(ROOT, 'packages', folder, 'package.json'), 'utf8')) as {
       readonly name: string;
       readonly private?: boolean;
