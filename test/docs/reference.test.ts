@@ -27,7 +27,7 @@ describe('docs/reference/metrics.md', () => {
     const measured = [...sources('packages/server/src'), ...sources('packages/mesh/src')].flatMap((text) =>
       [...text.matchAll(CALL)].map(([, name = '']) => name),
     );
-    const listed = ['Of the server', 'Of tokens and calls to servers'].flatMap((title) => rowsOf(section(page('metrics'), title)));
+    const listed = ['Server metrics', 'Token and RPC client metrics'].flatMap((title) => rowsOf(section(page('metrics'), title)));
     expect(listed.toSorted()).toEqual([...new Set(measured)].toSorted());
   });
 });
@@ -37,7 +37,7 @@ describe('docs/reference/metrics.md, of Raft', () => {
     const readme = readFileSync(join(ROOT, 'packages/raft/README.md'), 'utf8');
     const listed = rowsOf(readme).filter((name) => name.startsWith('raft.'));
     expect(listed.length).toBeGreaterThan(30);
-    expect(rowsOf(section(page('metrics'), 'Of Raft')).toSorted()).toEqual(listed.toSorted());
+    expect(rowsOf(section(page('metrics'), 'Raft metrics')).toSorted()).toEqual(listed.toSorted());
   });
 });
 

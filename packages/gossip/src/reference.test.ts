@@ -40,6 +40,6 @@ describe('docs/reference/metrics.md, of gossip', () => {
   it('lists the metrics of the README', () => {
     const ofReadme = names(section(read('../README.md'), 'Metrics'));
     expect(ofReadme.length).toBeGreaterThan(30);
-    expect(names(section(read('../../../docs/reference/metrics.md'), 'Of gossip')).toSorted()).toEqual(ofReadme.toSorted());
+    expect(names(section(read('../../../docs/reference/metrics.md'), 'Gossip metrics')).toSorted()).toEqual(ofReadme.toSorted());
   });
 });

@@ -9,7 +9,7 @@ const CALL = /(?:setGauge|incrCounter|addSample)\(\s*'([\w.-]+)'/g;
 const COMPUTED = ['cache.hit', 'cache.miss', 'dns.domain_query', 'dns.ptr_query'];
 
 function documented(): string[] {
-  const table = readFileSync(REFERENCE, 'utf8').split('## Of the agent')[1]?.split('## ')[0] ?? '';
+  const table = readFileSync(REFERENCE, 'utf8').split('## Agent metrics')[1]?.split('## ')[0] ?? '';
   return [...table.matchAll(/^\| `([^`]+)` \|/gm)].map(([, name]) => name ?? '');
 }
 
