@@ -37,13 +37,10 @@ import { EntryListeners } from './entry-listeners.ts';
 import { CacheEntry, type EntryEffects, POLL_MS, QUERY_POLL_MS } from './entry.ts';
 import { entryKey, isBackgroundType, permissionsKey } from './types.ts';
 
-/** How long a background query blocks, and how long an entry is kept after its last use, as in Consul. */
+/** How long a background query blocks, as in Consul. */
 const REFRESH_WAIT_MS = 600_000;
+/** How long an entry stays current after its last use, as in Consul. A refresh on the next use would come too late in an outage. */
 export const IDLE_TTL_MS = 72 * 3_600_000;
-/** How long an entry is refreshed after its last use. */
-export const REFRESH_TTL_MS = 120_000;
-/** These reads decide who may connect, so an outage must find them as current as they can be, however long ago they were used. */
-const ALWAYS_REFRESHED: ReadonlySet<ReadMethod> = new Set<ReadMethod>(['ConnectCA.Roots', 'Intention.Match']);
 /** The subscriptions that are opened again at a time, because all of them end together when a server fails. */
 const MAX_RESUBSCRIBING = 256;
 /** How long a query blocks that tests whether the servers can be reached again. */
@@ -366,7 +363,6 @@ export class Cache implements AgentCache {
       for (const slot of this.#unwatched) {
         if (!slot.listeners.isEmpty) continue;
         const idleMs = nowMs - slot.lastUsedMs;
-        if (idleMs >= REFRESH_TTL_MS && !ALWAYS_REFRESHED.has(slot.type) && slot.machine.pause(nowMs)) stopRefreshing(slot);
         // An entry whose token was refused has no value to keep, and most such tokens were deleted with their service.
         const ttlMs = slot.machine.state.kind === 'denied' ? SWEEP_INTERVAL_MS : IDLE_TTL_MS;
         if (idleMs < ttlMs) continue;
@@ -382,16 +378,11 @@ export class Cache implements AgentCache {
     this.#slots.delete(slot.key);
     slot.machine.expire();
     this.#unwatched.delete(slot);
-    stopRefreshing(slot);
+    slot.timer?.cancel();
+    slot.fetching?.abort();
+    slot.updates?.cancel();
     if (!slot.listeners.isEmpty) slot.listeners.failAll(new LictorError('unavailable', 'cache entry dropped'));
   }
-}
-
-function stopRefreshing(slot: Slot): void {
-  slot.timer?.cancel();
-  slot.fetching?.abort();
-  slot.updates?.cancel();
-  slot.updates = undefined;
 }
 
 /** True when a value is older than the caller's Cache-Control allows. Types with a background refresh are always current. */

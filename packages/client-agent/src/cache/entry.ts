@@ -22,11 +22,6 @@ export interface EntryValue {
   readonly receivedAtMs: number;
 }
 
-interface PausedValue {
-  readonly known: EntryValue;
-  readonly lostContactAtMs: number;
-}
-
 /**
  * One cached read.
  *
@@ -36,17 +31,15 @@ interface PausedValue {
  * - `fresh`: there is a value and no running query (simple types, or between two refreshes, the next of which is due at `retryAtMs`)
  * - `refreshing`: there is a value, and a subscription or a blocking query waits for the next one
  * - `backoff`: there is a value, the last refresh failed, and the next one is due at `retryAtMs`
- * - `paused`: nobody has read the value for a while. It is no longer refreshed, and is served only if the next fetch fails
  * - `expired`: the entry was dropped
  */
 export type EntryState =
   | { readonly kind: 'empty' }
-  | { readonly kind: 'fetching'; readonly last?: PausedValue }
+  | { readonly kind: 'fetching' }
   | { readonly kind: 'denied' }
   | { readonly kind: 'fresh'; readonly known: EntryValue; readonly retryAtMs: number | undefined }
   | { readonly kind: 'refreshing'; readonly known: EntryValue; readonly sinceMs: number; readonly lostContactAtMs: number | undefined }
   | { readonly kind: 'backoff'; readonly known: EntryValue; readonly retryAtMs: number; readonly lostContactAtMs: number }
-  | { readonly kind: 'paused'; readonly last: PausedValue }
   | { readonly kind: 'expired' };
 
 /** The work for the driver after a step. */
@@ -120,8 +113,8 @@ export class CacheEntry {
   /** Handles a caller's request. `refetch` means that the known value is too old for the caller (simple types). */
   request(nowMs: number, refetch: boolean): EntryEffects {
     const state = this.#state;
-    if (state.kind === 'empty' || state.kind === 'denied' || state.kind === 'paused') {
-      this.#state = { ...state, kind: 'fetching' };
+    if (state.kind === 'empty' || state.kind === 'denied') {
+      this.#state = { kind: 'fetching' };
       return { fetchMinIndex: 0 };
     }
     if (refetch && state.kind === 'fresh') {
@@ -151,14 +144,6 @@ export class CacheEntry {
   /** Handles the end of the last watch. */
   endWatch(): void {
     this.#isWatched = false;
-  }
-
-  /** Stops refreshing. Returns false for an entry that has nothing to stop, or whose value has to last through an outage. */
-  pause(nowMs: number): boolean {
-    const state = this.#state;
-    if (!this.isBackground || !('known' in state) || this.#lastError !== undefined) return false;
-    this.#state = { kind: 'paused', last: { known: state.known, lostContactAtMs: nowMs } };
-    return true;
   }
 
   /** Handles the end of the subscription. The next fetch tells whether that was an outage, a denial, or only a move to another server. */
@@ -211,10 +196,6 @@ export class CacheEntry {
       nowMs + Math.min(backoffMs(RETRY, this.#failures - 1, this.#random), isAnswer ? this.#pollMs : Number.POSITIVE_INFINITY);
     // The value is dropped after a denial, because a token that has lost the permission must not read it any longer.
     const isDenied = error.code === 'permission-denied';
-    if (!isDenied && state.kind === 'fetching' && state.last !== undefined) {
-      this.#state = { kind: 'backoff', ...state.last, retryAtMs };
-      return { wakeAtMs: retryAtMs, hasChanged: true };
-    }
     if (isDenied || state.kind === 'fetching') {
       this.#state = { kind: isDenied ? 'denied' : 'empty' };
       return this.#isWatched ? { failure: error, wakeAtMs: retryAtMs } : { failure: error };

@@ -4,7 +4,7 @@ import { FakeClock } from '@lictor/base/testing';
 import { LictorError, NO_TOKEN, type Subscriber } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NO_JITTER } from '../testing/random.ts';
-import { Cache, REFRESH_TTL_MS } from './cache.ts';
+import { Cache, IDLE_TTL_MS } from './cache.ts';
 
 const options = { token: NO_TOKEN };
 
@@ -73,22 +73,23 @@ describe('an entry with a subscription', () => {
     expect(updates).toEqual([{ value: ['first'], error: undefined }]);
   });
 
-  it('ends it soon after its last reader, and gives the next one the present value', async () => {
-    const { get, change, clock, subscribers } = setUp();
+  it.each([300_000, 3_600_000, IDLE_TTL_MS - 60_000])('is current in an outage after %d ms without a reader or a call', async (idleMs) => {
+    const { get, change, endAll, clock, server, servers } = setUp();
     await get();
-    await clock.advance(REFRESH_TTL_MS);
-    expect(subscribers.size).toBe(0);
+    await clock.advance(idleMs);
     change('second');
-    expect(await get()).toMatchObject({ value: ['second'], hit: false, ageMs: 0 });
-    expect(subscribers.size).toBe(1);
+    expect(server.calls).toHaveLength(1);
+    servers.failure = new LictorError('no-leader', 'No cluster leader');
+    await endAll();
+    await clock.advance(5000);
+    expect(await get()).toMatchObject({ value: ['second'], hit: true, ageMs: 5000 });
   });
 
-  it('still has its last value for a reader that comes back during an outage', async () => {
-    const { get, clock, servers } = setUp();
+  it('ends it when the entry expires', async () => {
+    const { get, clock, subscribers } = setUp();
     await get();
-    await clock.advance(REFRESH_TTL_MS + 3_600_000);
-    servers.failure = new LictorError('no-leader', 'No cluster leader');
-    expect(await get()).toMatchObject({ value: ['first'], ageMs: 3_600_000 });
+    await clock.advance(IDLE_TTL_MS);
+    expect(subscribers.size).toBe(0);
   });
 
   it('keeps following intentions, so that no outage brings back one that was withdrawn', async () => {
