@@ -120,10 +120,14 @@ describe('lictor doctor', { timeout: 240_000 }, () => {
   });
 
   it('finds an agent that cannot sync', async () => {
-    await far.client.agent.registerService({ Name: 'retired' });
-    await far.client.agent.setToken('agent', await tokenWith(''));
-    await far.client.agent.deregisterService('retired');
-    await doctor.finds('sync', /^warning client-2: ACLs deny \d+ writes? of the agent.*set-agent-token/);
+    const Token = await tokenWith('');
+    await far.client.agent.registerService({ Name: 'denied', Token });
+    const counted = /^warning client-2: ACLs deny \d+ writes? of the agent.*set-agent-token/;
+    await doctor.finds('sync', counted);
+    // Only the agent itself names the service, and only for a token that may read its log.
+    await new Doctor(far.httpAddress, cluster.managementToken).finds('sync', counted, /update service "denied".*service:write/);
+    await new Doctor(far.httpAddress, await tokenWith('operator = "read" node_prefix "" { policy = "read" }')).finds('sync', counted);
+    await far.client.agent.deregisterService('denied');
     await far.client.agent.setToken('agent', randomUUID());
     await doctor.finds('sync', /^warning client-2: Its last sync failed \(permission-denied\)/);
     await far.client.agent.setToken('agent', cluster.managementToken);

@@ -12,13 +12,17 @@ const isVitals = schema.guard(agentVitals);
 /** @param pool undefined for a development server without gossip, which has only itself to ask */
 export function startSurveys(agent: Agent, pool: SurveyPool | undefined, deps: CommonDeps & VitalsDeps): Surveys<AgentSurvey> {
   const read = createVitalsReader(agent, deps);
-  if (pool !== undefined) return { survey: shareCalls(() => surveyPool(pool, deps.clock)), stop: answerSurveys(pool, read, deps) };
-  const survey = async (): Promise<AgentSurvey> => {
+  const surveySelf = async (): Promise<AgentSurvey> => {
     const { nodeName: node, server: isServer } = agent.config();
     const vitals = { ...(await read()), nowMs: deps.clock.now(), heldMs: 0 };
     return { answers: [{ node, isServer, vitals, minOffsetMs: 0, maxOffsetMs: 0 }], earlier: [], silent: [], unknown: [] };
   };
-  return { survey, stop: () => undefined };
+  const survey = shareCalls(async (): Promise<AgentSurvey> => {
+    const found = await (pool === undefined ? surveySelf() : surveyPool(pool, deps.clock));
+    const refusals = agent.lastSync()?.refusals;
+    return { ...found, answers: found.answers.map((each) => (each.node === agent.config().nodeName ? { ...each, refusals } : each)) };
+  });
+  return { survey, stop: pool === undefined ? () => undefined : answerSurveys(pool, read, deps) };
 }
 
 /** Answers the surveys of all members, this one included. @returns the function that ends it */

@@ -35,7 +35,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
   };
   return shareCalls(async () => {
     const { dataDir, server, snapshots } = agent.config();
-    const { error = '', deniedWrites = 0 } = agent.lastSync() ?? {};
+    const { error = '', deniedWrites = 0, refusals = [] } = agent.lastSync() ?? {};
     const ofServer = serverVitals?.();
     return {
       version: LICTOR_VERSION,
@@ -43,6 +43,7 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
       certificates: await certificates.list(),
       syncError: error,
       deniedWrites,
+      refusedWrites: refusals.length - deniedWrites,
       absentProxies: countAbsentProxies(agent),
       snapshotIntervalMs: server ? Math.round(snapshots?.intervalMs ?? 0) : 0,
       ...(ofServer !== undefined && { server: ofServer }),

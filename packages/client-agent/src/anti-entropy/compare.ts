@@ -33,6 +33,7 @@ const RESERVED_TAG_PREFIX = 'consul-';
  * removal. The agent adopts tags of services with `EnableTagOverride`, and addresses that servers assign.
  */
 export function compareWithCatalog(state: LocalState, info: NodeInfo, remote: RemoteNode): void {
+  state.ownsNode = remote.node?.ID === info.id;
   if (!isSameNode(info, remote.node)) state.isNodeInSync = false;
   compareServices(state, remote.services);
   compareChecks(state, remote.checks);

@@ -44,9 +44,8 @@ describe('writing differences to the catalog', () => {
 
   it('notices a change during the write of its row', async () => {
     const { state, deps } = setUp();
+    state.isNodeInSync = true;
     const running = syncChanges(deps, NEVER);
-    await Promise.resolve();
-    await Promise.resolve();
     state.putService(normaliseService(serviceOf({ name: 'a', port: 2 })).service, NO_TOKEN, 'api');
     await running;
     expect(marked(state)).toEqual(['a']);
@@ -63,8 +62,8 @@ describe('writing differences to the catalog', () => {
         return register(request, options);
       },
     });
-    await expect(syncChanges({ ...deps, server }, NEVER)).rejects.toThrow('no');
-    expect(marked(state)).toEqual(['a']);
+    await syncChanges({ ...deps, server }, NEVER);
+    expect(state.services.get('a')?.refusal?.error.message).toBe('no');
     expect([...catalog.services.keys()]).toEqual(['b']);
   });
 });

@@ -10,9 +10,12 @@ import {
 import type { CheckRecord, LocalState, ServiceRecord } from '../local/index.ts';
 import { compareWithCatalog, type NodeInfo } from './compare.ts';
 import { toRegisterCheck, toRegisterService } from './content.ts';
+import { attempt, isDenied } from './refusals.ts';
 
 /** Concurrent writes. The servers' log commits those that arrive together as one batch. */
 const CONCURRENCY = 16;
+
+type Row = ServiceRecord | CheckRecord;
 
 export interface SyncDeps {
   readonly state: LocalState;
@@ -24,12 +27,25 @@ export interface SyncDeps {
   readonly agentToken: () => Secret;
   /** The token for registrations without one. */
   readonly defaultToken: (source: ServiceRecord['source']) => Secret;
-  /** Called when ACLs deny a write. `markAgain` makes the next sync repeat it. */
-  readonly onDenied?: (markAgain: () => void) => void;
 }
 
-/** Reads this node's rows in the catalog, marks the differences and writes them. @throws the first LictorError */
+/**
+ * Reads this node's rows in the catalog, and writes those that differ or were refused before.
+ * @throws LictorError as `syncChanges`
+ */
 export async function syncFull(deps: SyncDeps, signal: AbortSignal): Promise<void> {
+  const { state, logger } = deps;
+  const refused = [...state.services.values(), ...state.checks.values()].filter(({ refusal }) => refusal !== undefined);
+  for (const row of refused) row.isInSync = false;
+  if (state.nodeRefusal !== undefined) state.isNodeInSync = false;
+  // Services have their own tokens, so their changes are written even if the agent's token cannot read.
+  state.readRefusal = await attempt(() => markDifferences(deps, signal), state.readRefusal);
+  if (state.readRefusal !== undefined) logger.error('failed to sync remote state', { error: state.readRefusal.error.message });
+  for (const row of refused) if (row.isInSync) row.refusal = undefined;
+  await syncChanges(deps, signal);
+}
+
+async function markDifferences(deps: SyncDeps, signal: AbortSignal): Promise<void> {
   const { server, state } = deps;
   const info = deps.node();
   const options: CallOptions = { token: deps.agentToken(), signal };
@@ -38,10 +54,12 @@ export async function syncFull(deps: SyncDeps, signal: AbortSignal): Promise<voi
     server.call('Health.NodeChecks', { node: info.name }, options),
   ]);
   compareWithCatalog(state, info, { node: found.value?.Node ?? null, services: found.value?.Services ?? {}, checks: checks.value });
-  await syncChanges(deps, signal);
 }
 
-/** Writes the marked rows. It continues after a failure, so that one refused row does not hold up the others. */
+/**
+ * Writes the marked rows. A refusal is recorded in its row, and does not delay the other rows.
+ * @throws LictorError when the servers cannot be reached, or refuse to create the node
+ */
 export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<void> {
   const { state } = deps;
   if (!state.isNodeInSync) await registerNode(deps, signal);
@@ -60,17 +78,19 @@ function isServicePending(state: LocalState, { check }: CheckRecord): boolean {
 
 async function registerNode(deps: SyncDeps, signal: AbortSignal): Promise<void> {
   const { server, state, logger } = deps;
+  const write = () => server.call('Catalog.Register', nodeRequest(deps, false), { token: deps.agentToken(), signal });
   try {
     state.isNodeInSync = true;
-    await server.call('Catalog.Register', nodeRequest(deps, false), { token: deps.agentToken(), signal });
-    logger.info('Synced node info');
+    state.nodeRefusal = await attempt(write, state.nodeRefusal);
+    const error = state.nodeRefusal?.error;
+    state.ownsNode ||= error === undefined;
+    // Another agent may have this node name, and the rest of the sync would replace its services.
+    if (!state.ownsNode && !isDenied(error)) throw error;
+    if (error === undefined) logger.info('Synced node info');
+    else logRefusal(logger, 'Node info update', error, {});
   } catch (error) {
-    if (!isDenied(error)) {
-      state.isNodeInSync = false;
-      throw error;
-    }
-    logger.warn('Node info update blocked by ACLs', { error: LictorError.from(error).message });
-    deps.onDenied?.(() => (state.isNodeInSync = false));
+    state.isNodeInSync = false;
+    throw error;
   }
 }
 
@@ -78,19 +98,19 @@ async function sendService(deps: SyncDeps, record: ServiceRecord, signal: AbortS
   const { server, state, logger } = deps;
   const { service } = record;
   // Checks with the same token are written together with their service.
-  const checks = state
-    .checksOf(service.ID)
-    .filter((check) => !check.isInSync && tokenOf(deps, check).reveal() === tokenOf(deps, record).reveal());
-  const sent: readonly { isInSync: boolean }[] = [record, ...checks];
+  const allChecks = state.checksOf(service.ID);
+  const checks = allChecks.filter((check) => !check.isInSync && tokenOf(deps, check).reveal() === tokenOf(deps, record).reveal());
   const request = {
     ...nodeRequest(deps, true),
     Service: toRegisterService(service),
     Checks: checks.map(({ check }) => toRegisterCheck(check)),
   };
   for (const check of checks) cancelDeferred(check);
-  await send(deps, sent, `Synced service`, `Service registration blocked by ACLs`, { service: service.ID }, () =>
+  await send(deps, [record, ...checks], 'Synced service', 'Service registration', { service: service.ID }, () =>
     server.call('Catalog.Register', request, { token: tokenOf(deps, record), signal }),
   );
+  // Refused checks are now sent one by one, because the catalog may have an earlier version of the service, whose health must stay current.
+  for (const check of allChecks) if (check.refusal !== undefined) check.isInSync = false;
   logger.trace('synced checks with their service', { service: service.ID, checks: checks.length });
 }
 
@@ -98,16 +118,15 @@ async function sendCheck(deps: SyncDeps, record: CheckRecord, signal: AbortSigna
   cancelDeferred(record);
   const check: RegisterCheck = toRegisterCheck(record.check);
   const request = { ...nodeRequest(deps, true), Checks: [check] };
-  await send(deps, [record], 'Synced check', 'Check registration blocked by ACLs', { check: record.check.CheckID }, () =>
+  await send(deps, [record], 'Synced check', 'Check registration', { check: record.check.CheckID }, () =>
     deps.server.call('Catalog.Register', request, { token: tokenOf(deps, record), signal }),
   );
 }
 
 async function removeService(deps: SyncDeps, id: string, record: ServiceRecord, signal: AbortSignal): Promise<void> {
-  const { state, server } = deps;
-  const request = { ...NO_IDS, Node: deps.node().name, ServiceID: id };
-  const isDone = await send(deps, [record], 'Deregistered service', 'Service deregistration blocked by ACLs', { service: id }, () =>
-    server.call('Catalog.Deregister', request, { token: deps.agentToken(), signal }).catch(ignoreUnknown),
+  const { state } = deps;
+  const isDone = await send(deps, [record], 'Deregistered service', 'Service deregistration', { service: id }, () =>
+    deregister(deps, record, { ServiceID: id, CheckID: '' }, signal),
   );
   if (!isDone || state.services.get(id) !== record) return;
   state.services.delete(id);
@@ -116,44 +135,51 @@ async function removeService(deps: SyncDeps, id: string, record: ServiceRecord, 
 }
 
 async function removeCheck(deps: SyncDeps, id: string, record: CheckRecord, signal: AbortSignal): Promise<void> {
-  const { state, server } = deps;
-  const request = { ...NO_IDS, Node: deps.node().name, CheckID: id };
-  const isDone = await send(deps, [record], 'Deregistered check', 'Check deregistration blocked by ACLs', { check: id }, () =>
-    server.call('Catalog.Deregister', request, { token: deps.agentToken(), signal }).catch(ignoreUnknown),
+  const { state } = deps;
+  const isDone = await send(deps, [record], 'Deregistered check', 'Check deregistration', { check: id }, () =>
+    deregister(deps, record, { ServiceID: '', CheckID: id }, signal),
   );
   if (isDone && state.checks.get(id) === record) state.checks.delete(id);
 }
 
-const NO_IDS = { ServiceID: '', CheckID: '', Datacenter: '', Namespace: '', Partition: '' } as const;
+/** Tries the agent's token first, because the token of a registration is often deleted with its service. */
+async function deregister(deps: SyncDeps, row: Row, ids: Record<'ServiceID' | 'CheckID', string>, signal: AbortSignal): Promise<void> {
+  const request = { ...ids, Node: deps.node().name, Datacenter: '', Namespace: '', Partition: '' };
+  const write = (token: Secret) => deps.server.call('Catalog.Deregister', request, { token, signal }).catch(ignoreUnknown);
+  const ownToken = tokenOf(deps, row);
+  await write(deps.agentToken()).catch((error: unknown) => {
+    if (!isDenied(error) || ownToken.isEmpty) throw error;
+    return write(ownToken);
+  });
+}
 
 /**
- * Runs one write. The rows are marked as in sync when they are sent, so that a change during the write marks them again; a failure resets
- * the mark. A denial keeps it, so that the changes of other rows do not repeat the write.
- * @returns false when ACLs deny the write
+ * Runs one write. The rows are marked as in sync when they are sent, so that a change during the write marks them again; an outage resets
+ * the mark. A refusal keeps it, so that the changes of other rows do not repeat the write.
+ * @returns false when the servers refuse the write
  */
 async function send(
   deps: SyncDeps,
-  rows: readonly { isInSync: boolean }[],
+  rows: readonly [Row, ...Row[]],
   done: string,
-  blocked: string,
+  action: string,
   fields: Readonly<Record<string, string>>,
   write: () => Promise<unknown>,
 ): Promise<boolean> {
   for (const row of rows) row.isInSync = true;
-  try {
-    await write();
-    deps.logger.info(done, fields);
-    return true;
-  } catch (error) {
-    if (isDenied(error)) {
-      deps.logger.warn(blocked, { ...fields, error: LictorError.from(error).message });
-      for (const row of rows) deps.onDenied?.(() => (row.isInSync = false));
-      deps.metrics.incrCounter('acl.blocked.registration', 1);
-      return false;
-    }
+  const refusal = await attempt(write, rows[0].refusal).catch((error: unknown) => {
     for (const row of rows) row.isInSync = false;
     throw error;
-  }
+  });
+  for (const row of rows) row.refusal = refusal;
+  if (refusal === undefined) deps.logger.info(done, fields);
+  else logRefusal(deps.logger, action, refusal.error, fields);
+  if (isDenied(refusal?.error)) deps.metrics.incrCounter('acl.blocked.registration', 1);
+  return refusal === undefined;
+}
+
+function logRefusal(logger: Logger, action: string, error: LictorError, fields: Readonly<Record<string, string>>): void {
+  logger.warn(`${action} ${isDenied(error) ? 'blocked by ACLs' : 'refused by the servers'}`, { ...fields, error: error.message });
 }
 
 function nodeRequest(deps: SyncDeps, isKnown: boolean): RegisterRequest {
@@ -174,17 +200,13 @@ function nodeRequest(deps: SyncDeps, isKnown: boolean): RegisterRequest {
   };
 }
 
-function tokenOf(deps: SyncDeps, record: ServiceRecord | CheckRecord): Secret {
+function tokenOf(deps: SyncDeps, record: Row): Secret {
   return record.token.isEmpty ? deps.defaultToken(record.source) : record.token;
 }
 
 function cancelDeferred(record: CheckRecord): void {
   record.deferred?.cancel();
   record.deferred = undefined;
-}
-
-export function isDenied(error: unknown): boolean {
-  return error instanceof LictorError && error.code === 'permission-denied';
 }
 
 /** Ignores the error for a row that no longer exists. */

@@ -1,13 +1,12 @@
 import { type Backoff, backoffMs, type Clock, messageOf, type Random, type Timer } from '@lictor/base';
-import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
+import { type ErrorCode, LictorError, type RefusedWrite } from '@lictor/protocol/internal';
+import { isDenied, refusedWrites, resetRetries } from './refusals.ts';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
-import { isDenied, syncChanges, type SyncDeps, syncFull } from './sync.ts';
+import { syncChanges, type SyncDeps, syncFull } from './sync.ts';
 
-/**
- * The pauses after denied writes, whose cause is often a token or policy that is about to be created. After the last of these retries, only
- * the regular full syncs repeat the writes.
- */
-const DENIAL_RETRY: Backoff = { firstMs: 1_000, maxMs: 32_000 };
+/** The pauses after refused calls, whose cause is often temporary, such as a token or policy that is about to be created. */
+const REFUSAL_RETRY: Backoff = { firstMs: 1_000, maxMs: 32_000 };
+/** After this many retries, only the regular full syncs repeat a call that ACLs deny. */
 const MAX_DENIAL_RETRIES = 6;
 
 export interface SyncerDeps extends SyncDeps {
@@ -20,8 +19,10 @@ export interface SyncerDeps extends SyncDeps {
 export interface SyncOutcome {
   /** Undefined when it has not failed. */
   readonly error?: ErrorCode;
-  /** The number of rows whose write ACLs have denied since the last full sync began. */
+  /** The number of rows whose last write ACLs have denied. */
   readonly deniedWrites: number;
+  /** The rows whose last write was refused, by ACLs or for another reason. */
+  readonly refusals?: readonly RefusedWrite[];
 }
 
 /** Runs anti-entropy: writes each local change at once, and compares everything in intervals. */
@@ -35,14 +36,12 @@ export class Syncer {
   /** The callers that wait for the running sync, and those that wait for the next one. */
   #waitingForCurrent: (() => void)[] = [];
   #waitingForNext: (() => void)[] = [];
-  /** One function for each write that was denied since the last full sync, which marks its row as out of sync again. */
-  readonly #denied: (() => void)[] = [];
-  #denialRetries = 0;
-  #denialTimer: Timer | undefined;
+  /** The next retry of refused calls, with the number of refusals that has determined its pause. */
+  #retry: { readonly timer: Timer; readonly count: number } | undefined;
   #lastOutcome: SyncOutcome | undefined;
 
   constructor(deps: SyncerDeps) {
-    this.#deps = { ...deps, onDenied: (markAgain) => this.#denied.push(markAgain) };
+    this.#deps = deps;
     this.#schedule = new SyncSchedule(deps.random, deps.clusterSize);
   }
 
@@ -60,14 +59,14 @@ export class Syncer {
     this.#unsubscribe?.();
     this.#schedule.stop();
     this.#timer?.cancel();
-    this.#denialTimer?.cancel();
+    this.#retry?.timer.cancel();
     this.#stopped.abort(new Error('agent is shutting down'));
     this.#release();
   }
 
   /** Starts a full sync, because the new token may have permissions that the previous one lacked. */
   tokensChanged(): void {
-    this.#denialRetries = 0;
+    resetRetries(this.#deps.state);
     this.#apply(this.#schedule.compareNow());
   }
 
@@ -111,14 +110,26 @@ export class Syncer {
     if (effects.run !== undefined) void this.#run(effects.run);
   }
 
-  #retryDenied(): void {
-    if (this.#denialRetries >= MAX_DENIAL_RETRIES || this.#stopped.signal.aborted) return;
-    const { clock, random } = this.#deps;
-    this.#denialTimer ??= clock.setTimer(backoffMs(DENIAL_RETRY, this.#denialRetries + 1, random), () => {
-      this.#denialTimer = undefined;
-      this.#denialRetries++;
+  /** The call with the fewest refusals sets the pause, so that one which always fails does not slow the retries of the others. */
+  #retryRefused(): void {
+    const { state, clock, random } = this.#deps;
+    const count = [state.readRefusal ?? [], ...refusedWrites(state)]
+      .flat()
+      .filter((refusal) => refusal.count <= MAX_DENIAL_RETRIES || !isDenied(refusal.error))
+      .reduce((fewest, refusal) => Math.min(fewest, refusal.count), Infinity);
+    if (count >= (this.#retry?.count ?? Infinity) || this.#stopped.signal.aborted) return;
+    this.#retry?.timer.cancel();
+    const timer = clock.setTimer(backoffMs(REFUSAL_RETRY, count, random), () => {
+      this.#retry = undefined;
       this.#apply(this.#schedule.compareNow());
     });
+    this.#retry = { timer, count };
+  }
+
+  #recordOutcome(failure: LictorError | undefined): void {
+    const refusals = Array.from(refusedWrites(this.#deps.state), ({ item, error: { code, message } }) => ({ item, code, message }));
+    const deniedWrites = refusals.filter(({ code }) => code === 'permission-denied').length;
+    this.#lastOutcome = { ...(failure !== undefined && { error: failure.code }), deniedWrites, refusals };
   }
 
   async #run(kind: 'full' | 'partial'): Promise<void> {
@@ -126,19 +137,16 @@ export class Syncer {
     this.#waitingForNext = [];
     const { clock, logger } = this.#deps;
     const { signal } = this.#stopped;
-    if (kind === 'full') for (const markAgain of this.#denied.splice(0)) markAgain();
     try {
       await (kind === 'full' ? syncFull(this.#deps, signal) : syncChanges(this.#deps, signal));
-      this.#lastOutcome = { deniedWrites: this.#denied.length };
-      if (this.#denied.length > 0) this.#retryDenied();
-      else this.#denialRetries = 0;
+      this.#recordOutcome(this.#deps.state.readRefusal?.error);
+      this.#retryRefused();
       const effects = this.#schedule.done(clock.monotonic());
       this.#release();
       this.#apply(effects);
     } catch (error) {
       if (signal.aborted) return;
-      this.#lastOutcome = { error: LictorError.from(error).code, deniedWrites: this.#denied.length };
-      if (isDenied(error)) this.#retryDenied();
+      this.#recordOutcome(LictorError.from(error));
       logger.error('failed to sync remote state', { error: messageOf(error) });
       this.#apply(this.#schedule.failed(clock.monotonic(), error));
       this.#release();

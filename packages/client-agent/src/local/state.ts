@@ -1,13 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CheckUpdateStatus, RegisterOptions } from '@lictor/api/internal';
 import type { Clock, HostPort, Random, Timer } from '@lictor/base';
-import { type CheckDefinition, type HealthCheck, isSameName, type NodeService, type Secret } from '@lictor/protocol/internal';
+import {
+  type CheckDefinition,
+  type HealthCheck,
+  isSameName,
+  type LictorError,
+  type NodeService,
+  type Secret,
+} from '@lictor/protocol/internal';
+
+/** The servers' last refusal of a call, and how many times in a row they have refused it. */
+export interface Refusal {
+  readonly error: LictorError;
+  count: number;
+}
 
 /**
  * A service of this agent and its sync state.
  *
  * 1. Only anti-entropy sees `isDeleted` rows. It drops them when the catalog has removed them.
- * 2. `isInSync` is false from a row's change until the catalog has confirmed its content.
+ * 2. `isInSync` is false from a row's change until it is sent. A row with a `refusal` is sent again by the next full sync.
  * 3. Tokens are stored beside the rows, because rows are shown and sent.
  */
 export interface ServiceRecord {
@@ -16,6 +29,7 @@ export interface ServiceRecord {
   readonly source: RegisterOptions['source'];
   isInSync: boolean;
   isDeleted: boolean;
+  refusal?: Refusal | undefined;
 }
 
 export interface CheckRecord {
@@ -26,6 +40,7 @@ export interface CheckRecord {
   readonly source: RegisterOptions['source'];
   isInSync: boolean;
   isDeleted: boolean;
+  refusal?: Refusal | undefined;
   /** The monotonic time at which it became critical, ms. */
   criticalSinceMs?: number | undefined;
   /** The timer of a deferred sync, for a change of the output alone. */
@@ -46,6 +61,11 @@ export class LocalState {
   readonly checks = new Map<string, CheckRecord>();
   /** True when the catalog has the node's current row. */
   isNodeInSync = false;
+  /** True when the catalog's node of this name is known to have this agent's ID. */
+  ownsNode = false;
+  nodeRefusal: Refusal | undefined;
+  /** Set while the servers refuse to show this node's rows. */
+  readRefusal: Refusal | undefined;
   readonly #options: LocalStateOptions;
   readonly #liveServices = new Map<string, NodeService>();
   readonly #liveChecks = new Map<string, HealthCheck>();

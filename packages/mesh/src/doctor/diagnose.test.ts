@@ -53,6 +53,10 @@ describe('diagnose', () => {
     expect(new Set(diagnose(WELL).Checks.map(({ Status }) => Status))).toEqual(new Set(['passed']));
   });
 
+  it('finds the refused writes of another agent', () => {
+    expect(findingsOf('sync', surveyOf(answer('s1'), answer('c1', { refusedWrites: 2 })))).toEqual(['warning c1']);
+  });
+
   it.each(['servers', 'members', 'survey', 'authorities', 'stoppedProxies', 'deniedUpstreams', 'unusedEntries', 'schedule'])(
     'does not pass without %s',
     (fact) => {

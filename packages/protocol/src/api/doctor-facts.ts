@@ -100,6 +100,8 @@ export const agentVitals = object({
   /** The code of the error with which the last sync has failed, or empty; and the number of writes that ACLs have denied. */
   syncError: string(),
   deniedWrites: integer(0),
+  /** The number of writes that the servers have refused for other reasons. */
+  refusedWrites: optional(integer(0)),
   /** The number of registered proxies that have neither an open stream nor a check that would show whether they run. */
   absentProxies: integer(0),
   /** 0 on a client agent, and on a server without a schedule. */
@@ -108,10 +110,20 @@ export const agentVitals = object({
 });
 export type AgentVitals = Immutable<Infer<typeof agentVitals>>;
 
+/** A registration or deregistration that an agent cannot get into the catalog. */
+export interface RefusedWrite {
+  /** For example `service "web"`. */
+  readonly item: string;
+  readonly code: string;
+  readonly message: string;
+}
+
 export interface SurveyAnswer {
   readonly node: string;
   readonly isServer: boolean;
   readonly vitals: AgentVitals;
+  /** Only the asking agent's own answer has these, because gossip must not carry the names. */
+  readonly refusals?: readonly RefusedWrite[] | undefined;
   /** The bounds of how far the agent's clock is ahead of the asking agent's. The time on the network keeps them apart. */
   readonly minOffsetMs: number;
   readonly maxOffsetMs: number;

@@ -3,7 +3,14 @@ import { seededRandom, silentMetrics } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { decode, type HealthCheck, type NodeService, type ServiceDefinition, serviceDefinition } from '@lictor/protocol/internal';
+import {
+  decode,
+  type HealthCheck,
+  type NodeService,
+  type Secret,
+  type ServiceDefinition,
+  serviceDefinition,
+} from '@lictor/protocol/internal';
 import { type Agent, createAgent } from '../../agent.ts';
 
 /** The catalog of one node, for anti-entropy and central configuration. */
@@ -13,13 +20,15 @@ export class FakeCatalog {
   readonly checks = new Map<string, HealthCheck>();
   /** When set, all reads and writes fail with it. */
   failure: Error | undefined;
+  /** Returns the error with which a single call fails. */
+  refusalOf: ((request: object, token: Secret | undefined) => Error | undefined) | undefined;
   resolved: Record<string, unknown> = {};
   resolvedIndex = 5;
   readonly #waiting = new Set<() => void>();
 
   readonly handlers: FakeHandlers = {
-    'Catalog.Register': (request) => {
-      this.#mayFail();
+    'Catalog.Register': (request, { token }) => {
+      this.#mayFail(request, token);
       if (!request.SkipNodeUpdate || this.node === null) {
         this.node = { ID: request.ID, Address: request.Address, TaggedAddresses: request.TaggedAddresses, Meta: request.NodeMeta };
       }
@@ -31,8 +40,8 @@ export class FakeCatalog {
       for (const check of request.Checks) this.checks.set(check.CheckID, structuredClone({ ...check, Definition: {} }) as HealthCheck);
       return writeReply(undefined);
     },
-    'Catalog.Deregister': (request) => {
-      this.#mayFail();
+    'Catalog.Deregister': (request, { token }) => {
+      this.#mayFail(request, token);
       if (request.ServiceID !== '') {
         this.services.delete(request.ServiceID);
         for (const [id, check] of this.checks) if (check.ServiceID === request.ServiceID) this.checks.delete(id);
@@ -40,14 +49,14 @@ export class FakeCatalog {
       if (request.CheckID !== '') this.checks.delete(request.CheckID);
       return writeReply(undefined);
     },
-    'Catalog.NodeServices': () => {
-      this.#mayFail();
+    'Catalog.NodeServices': (request, { token }) => {
+      this.#mayFail(request, token);
       if (this.node === null) return readReply(null);
       const Node = { ...this.node, Node: 'test', Datacenter: 'dc1', CreateIndex: 1, ModifyIndex: 1 };
       return readReply({ Node, Services: Object.fromEntries(this.services) });
     },
-    'Health.NodeChecks': () => {
-      this.#mayFail();
+    'Health.NodeChecks': (request, { token }) => {
+      this.#mayFail(request, token);
       return readReply([...this.checks.values()]);
     },
     'ConfigEntry.ResolveServiceConfig': async (_request, { query, signal }) => {
@@ -70,8 +79,9 @@ export class FakeCatalog {
     this.#waiting.clear();
   }
 
-  #mayFail(): void {
-    if (this.failure !== undefined) throw this.failure;
+  #mayFail(request: object, token: Secret | undefined): void {
+    const failure = this.failure ?? this.refusalOf?.(request, token);
+    if (failure !== undefined) throw failure;
   }
 }
 

@@ -31,6 +31,7 @@ import type { ApiRequest } from '../../request/api-request.ts';
 import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
 import { checkProduction, type ProductionFacts } from './doctor-production.ts';
+import { filterRefusals } from './doctor-refusals.ts';
 
 /** It is longer than the default `rpc_hold_timeout`, so that a call usually ends with its own, more telling error. */
 const CALL_TIMEOUT_MS = 10_000;
@@ -76,7 +77,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
   const readSurvey = async () => {
     requireAccess(await permissions, 'operator', '', 'read');
     requireAccessBelow(await permissions, 'node', '', 'read');
-    return deps.surveyAgents();
+    return filterRefusals(await deps.surveyAgents(), await permissions);
   };
   const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, schedule] = await Promise.all([
     factOf(reads.read('Operator.AutopilotState', {}).then(({ Servers }) => Object.values(Servers))),

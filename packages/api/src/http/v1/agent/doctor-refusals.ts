@@ -1,0 +1,10 @@
+import type { Authorizer } from '@lictor/mesh/internal';
+import type { AgentSurvey } from '@lictor/protocol/internal';
+
+/** Refused writes have the same names and errors as the agent's log, so they need the same permission. */
+export function filterRefusals(survey: AgentSurvey, authorizer: Authorizer): AgentSurvey {
+  const answers = survey.answers.map((answer) =>
+    answer.refusals?.length && !authorizer.allows('agent', answer.node, 'read') ? { ...answer, refusals: undefined } : answer,
+  );
+  return { ...survey, answers };
+}
