@@ -40,7 +40,12 @@ describe('alias checks', () => {
   it('find their service by an ID in any case, as the catalog does', async () => {
     const critical = [row({ ServiceID: 'WEB', Status: 'critical', Name: 'c' })];
     expect(aliasStatus(TARGET, critical, false)).toMatchObject({ status: 'critical', output: 'Aliased check "c" failing: ' });
-    const source = { liveServices: new Map([['Web', {}]]), liveChecks: new Map<string, HealthCheck>(), onHealth: () => () => undefined };
+    const source = {
+      liveServices: new Map([['Web', {}]]),
+      liveChecks: new Map<string, HealthCheck>(),
+      checks: new Map(),
+      onHealth: () => () => undefined,
+    };
     const published: string[] = [];
     const check = new LocalAliasCheck(TARGET, source, new FakeClock(), (status) => published.push(status));
     check.start();
@@ -58,6 +63,7 @@ describe('alias checks', () => {
     const source = {
       liveServices: new Map([['web', {}]]),
       liveChecks,
+      checks: new Map(),
       onHealth: (listener: (id: string) => void) => {
         listeners.add(listener);
         return () => void listeners.delete(listener);

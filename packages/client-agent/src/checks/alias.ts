@@ -1,6 +1,6 @@
 import type { CheckUpdateStatus } from '@lictor/api/internal';
 import { type Backoff, backoffMs, type BlockingQuery, type Clock, followQuery, messageOf, type Random, type Timer } from '@lictor/base';
-import { type HealthCheck, isSameName, type Secret, type ServerRpc } from '@lictor/protocol/internal';
+import { type CheckDefinition, foldName, type HealthCheck, isSameName, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { CheckRunner, ProbeResult, Publish } from './runner.ts';
 
 /** The status is evaluated again after this time, in case a notification was missed. */
@@ -11,6 +11,8 @@ const RETRY: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const FAILURES_BEFORE_BACKOFF = 3;
 /** The shortest time between two queries that bring no change. */
 const IDLE_INTERVAL_MS = 1_000;
+/** Limits the quoted output, which would grow without end when aliases on different nodes include each other. */
+const MAX_QUOTED_LENGTH = 8192;
 
 export interface AliasTarget {
   readonly checkId: string;
@@ -33,7 +35,7 @@ export function aliasStatus(target: AliasTarget, checks: Iterable<HealthCheck>, 
     isKnown ||= isOfService;
     if (check.Status === 'critical' || check.Status === 'warning') {
       status = check.Status;
-      output = `Aliased check ${JSON.stringify(check.Name)} failing: ${check.Output}`;
+      output = `Aliased check ${JSON.stringify(check.Name)} failing: ${check.Output.slice(0, MAX_QUOTED_LENGTH)}`;
       if (status === 'critical') break;
     } else if (status === 'passing') output = 'All checks passing.';
   }
@@ -51,7 +53,29 @@ function includesName(names: Iterable<string>, wanted: string): boolean {
 export interface AliasSource {
   readonly liveServices: ReadonlyMap<string, unknown>;
   readonly liveChecks: ReadonlyMap<string, HealthCheck>;
+  readonly checks: ReadonlyMap<string, { readonly definition?: CheckDefinition }>;
   onHealth(listener: (serviceId: string) => void): () => void;
+}
+
+/**
+ * Evaluates a local alias. Other local aliases count with the checks of their targets instead of their own status, because aliases that
+ * include each other, as any two of the node do, would otherwise keep each other failing forever.
+ */
+function localAliasStatus(target: AliasTarget, { liveServices, liveChecks, checks }: AliasSource): ProbeResult {
+  const byService = Map.groupBy(liveChecks.values(), ({ ServiceID }) => foldName(ServiceID));
+  const exists = (id: string): boolean => id === '' || byService.has(foldName(id)) || includesName(liveServices.keys(), id);
+  if (!exists(target.serviceId)) return aliasStatus(target, [], false);
+  const reached = new Set(['', foldName(target.serviceId)]);
+  const found: HealthCheck[] = [];
+  for (const serviceId of reached) {
+    for (const check of byService.get(serviceId) ?? []) {
+      const definition = checks.get(check.CheckID)?.definition;
+      const isFollowed = check.Type === 'alias' && definition?.AliasNode === '' && exists(definition.AliasService);
+      if (isFollowed) reached.add(foldName(definition.AliasService));
+      else found.push({ ...check, ServiceID: target.serviceId });
+    }
+  }
+  return aliasStatus(target, found, true);
 }
 
 /** An alias for a service of this agent. */
@@ -96,8 +120,7 @@ export class LocalAliasCheck implements CheckRunner {
 
   #refresh(): void {
     this.#timer?.cancel();
-    const exists = includesName(this.#source.liveServices.keys(), this.#target.serviceId);
-    const { status, output } = aliasStatus(this.#target, this.#source.liveChecks.values(), exists);
+    const { status, output } = localAliasStatus(this.#target, this.#source);
     this.#publish(status, output);
     this.#timer = this.#clock.setTimer(REFRESH_MS, () => this.#refresh());
   }

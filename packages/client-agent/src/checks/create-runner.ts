@@ -25,7 +25,7 @@ export interface RunnerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly server: ServerRpc;
-  readonly local: AliasSource & Pick<LocalState, 'checks'>;
+  readonly local: Pick<LocalState, keyof AliasSource>;
   readonly tls: CheckTls;
 }
 
