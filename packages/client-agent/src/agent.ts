@@ -24,7 +24,7 @@ import { CheckManager, CheckTls, type CheckTlsMaterial, CriticalServiceReaper } 
 import { CoordinateSender } from './coordinates/coordinate-sender.ts';
 import { AgentUserEvents } from './events/events.ts';
 import { LeafManager } from './leaf/manager.ts';
-import { checkDefinitions, Lifecycle } from './lifecycle/reload.ts';
+import { Lifecycle } from './lifecycle/reload.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { AgentMembership } from './membership/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';
@@ -32,7 +32,7 @@ import { TapFollower } from './observed-traffic/tap-follower.ts';
 import { ProxySnapshotSource } from './proxy-snapshot/source.ts';
 import { startJobProgram } from './remote-exec/program.ts';
 import { RemoteExec } from './remote-exec/remote-exec.ts';
-import { ConfigRegistrations, EffectiveServices, ExposedChecks, ServiceRegistry } from './services/index.ts';
+import { EffectiveServices, ExposedChecks, planConfigRegistrations, ServiceRegistry, SidecarPorts } from './services/index.ts';
 
 export interface AgentDeps<Config = RuntimeConfig> {
   /** Carries calls to the servers: to one in the same process, or over the network. */
@@ -136,7 +136,8 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
   }
   const checks = new CheckManager({ state, store, config, clock, random, logger, server, local: state, tls: checkTls, tokens });
   const effective = new EffectiveServices({ state, cache, clock, config, permissions, tokens });
-  const services = new ServiceRegistry({ state, store, checks, effective, logger, config });
+  const sidecarPorts = new SidecarPorts(store);
+  const services = new ServiceRegistry({ state, store, checks, effective, sidecarPorts, logger, config });
   const exposedChecks = new ExposedChecks({ state, store, cache, tokens, logger, config });
   const membership = new AgentMembership({
     config,
@@ -165,7 +166,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     services: () => state.liveServices.values(),
     onExec: (event) => void remoteExec.handle(event),
   });
-  const registrations = new ConfigRegistrations({ services, checks, logger });
+  const planRegistrations = (next: RuntimeConfig) => planConfigRegistrations(next, { state, services, checks, sidecarPorts });
   const reaper = new CriticalServiceReaper({ state, clock, logger, deregister: (id) => services.deregister(id) });
   const syncer = new Syncer({
     state,
@@ -198,14 +199,18 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     load: deps.loadConfig,
     loadTls: (next) => loadAgentTls(next, clock.now()),
     apply: async (next, nextTls) => {
+      const commit = planRegistrations(next);
       if (!isDeepStrictEqual({ ...next.nodeMeta }, { ...running.nodeMeta })) state.isNodeInSync = false;
       running = next;
       tokens.reload(next.tokens);
       tls.replace(nextTls);
       checkTls.reset();
-      await registrations.apply(next);
+      commit();
       state.markDirty();
+      // The configuration is in force by now, and the next start reads it from the files, so a failing disk does not fail the reload.
+      const stored = store.settled().catch((error: unknown) => logger.warn('the reload could not update data_dir', { error }));
       await deps.onReload?.(next);
+      await stored;
     },
     ...(deps.onReloading !== undefined && { onReloading: deps.onReloading }),
     leave: async () => {
@@ -244,10 +249,11 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       };
     },
     start: async () => {
-      checkDefinitions(running);
-      await registrations.apply(running);
       services.restore();
+      const commit = planRegistrations(running);
+      commit();
       checks.restore();
+      await store.settled();
       exposedChecks.start();
       if (initial.dataDir !== null) await checks.probeAtStart();
       reaper.start();

@@ -1,5 +1,6 @@
 import type { CheckUpdateStatus, LocalChecks, RegisterOptions } from '@lictor/api/internal';
 import { doneWithin } from '@lictor/base';
+import type { RuntimeConfig } from '@lictor/config/internal';
 import { isValidCheckStatus, validateCheck } from '@lictor/mesh/internal';
 import {
   type CheckDefinition,
@@ -52,20 +53,11 @@ export class CheckManager implements LocalChecks {
     return { monitors: this.#runners.size - ttls, ttls };
   }
 
-  /** @throws LictorError with Consul's texts, checked in the order of PUT /v1/agent/check/register */
+  /** @throws LictorError as `planCheck` */
   async register(definition: CheckDefinition, options: RegisterOptions): Promise<void> {
-    const name = definition.Name;
-    if (name === '') throw invalid('Missing check name');
-    if (definition.Status !== '' && !isValidCheckStatus(definition.Status)) throw invalid('Bad check status');
-    const problem = validateCheck(definition);
-    if (problem !== undefined) throw invalid(`Invalid check: ${problem}`);
-    const checkId = definition.CheckID || definition.ID || name;
-    const service = this.#deps.state.liveServices.get(definition.ServiceID);
-    if (definition.ServiceID !== '' && service === undefined) {
-      throw new LictorError('not-found', `ServiceID ${JSON.stringify(definition.ServiceID)} does not exist`);
-    }
-    checkRunnable(definition, options.source, this.#deps.config());
-    this.put({ ...definition, ID: checkId, CheckID: checkId }, service, options, 'check');
+    const { liveServices } = this.#deps.state;
+    const planned = planCheck(definition, options.source, this.#deps.config(), liveServices);
+    this.put(planned, liveServices.get(planned.ServiceID), options, 'check');
     await this.#deps.store.settled();
   }
 
@@ -102,8 +94,10 @@ export class CheckManager implements LocalChecks {
     this.#stopRunner(id);
     const previous = state.liveChecks.get(id) ?? this.#storedTtlState(definition, service);
     const check = createCheckRow(config().nodeName, definition, service, previous, origin);
+    const wasStored = state.checks.get(id)?.source === 'api';
     state.putCheck({ check, definition, token: options.token, source: options.source });
     if (options.source === 'api') store.saveCheck({ check, definition, token: options.token.reveal() });
+    else if (wasStored) store.removeCheck(id);
     const token = (): Secret => (options.token.isEmpty ? this.#deps.tokens.forRegistration(options.source) : options.token);
     const runner = createRunner(id, definition, token, this.#deps, (status, output) => state.updateCheck(id, status, output));
     this.#runners.set(id, runner);
@@ -146,6 +140,7 @@ export class CheckManager implements LocalChecks {
         logger.warn('a stored check could not be restored', { check: check.CheckID, error: LictorError.from(error).message });
       }
     }
+    store.retainCheckStates(state.liveChecks.keys());
   }
 
   /**
@@ -189,6 +184,28 @@ export class CheckManager implements LocalChecks {
       Output: stored.output,
     };
   }
+}
+
+/**
+ * Validates a check that is registered by itself, and sets its ID.
+ * @throws LictorError with Consul's texts, checked in the order of PUT /v1/agent/check/register
+ */
+export function planCheck(
+  definition: CheckDefinition,
+  source: RegisterOptions['source'],
+  config: RuntimeConfig,
+  services: ReadonlyMap<string, unknown>,
+): CheckDefinition {
+  if (definition.Name === '') throw invalid('Missing check name');
+  if (definition.Status !== '' && !isValidCheckStatus(definition.Status)) throw invalid('Bad check status');
+  const problem = validateCheck(definition);
+  if (problem !== undefined) throw invalid(`Invalid check: ${problem}`);
+  if (definition.ServiceID !== '' && !services.has(definition.ServiceID)) {
+    throw new LictorError('not-found', `ServiceID ${JSON.stringify(definition.ServiceID)} does not exist`);
+  }
+  checkRunnable(definition, source, config);
+  const checkId = definition.CheckID || definition.ID || definition.Name;
+  return { ...definition, ID: checkId, CheckID: checkId };
 }
 
 function invalid(message: string): LictorError {

@@ -1,9 +1,7 @@
 import type { AgentLifecycle } from '@lictor/api/internal';
 import type { Logger } from '@lictor/base';
 import { type AgentTls, findIgnoredKeys, mergeReloaded, remedyForStoredOption, type RuntimeConfig } from '@lictor/config/internal';
-import { validateCheck, validateService } from '@lictor/mesh/internal';
 import { InputError, LictorError } from '@lictor/protocol/internal';
-import { checkRunnable } from '../checks/index.ts';
 
 export interface LifecycleDeps {
   readonly logger: Logger;
@@ -12,7 +10,7 @@ export interface LifecycleDeps {
   load(): RuntimeConfig;
   /** Reads the configured TLS files. @throws LictorError */
   loadTls(config: RuntimeConfig): AgentTls;
-  /** Applies a validated configuration. */
+  /** Applies a configuration. @throws LictorError for a refused definition, before anything has changed */
   apply(config: RuntimeConfig, tls: AgentTls): Promise<void>;
   /** Called when a reload begins; `ended` settles with it. */
   onReloading?(ended: Promise<void>): void;
@@ -54,7 +52,6 @@ export class Lifecycle implements AgentLifecycle {
     logger.info('Reloading configuration...');
     const loaded = this.#load();
     const next = mergeReloaded(this.#deps.running(), loaded);
-    checkDefinitions(next);
     const tls = this.#loadTls(next);
     for (const warning of next.warnings) logger.warn(warning);
     const ignored = findIgnoredKeys(next, loaded);
@@ -96,29 +93,4 @@ function warnOfIgnored(keys: readonly string[], logger: Logger): void {
 function notReloaded(why: string, cause: Error): LictorError {
   const message = `Failed to reload config: ${why}; the agent goes on with the configuration and the certificates that it has`;
   return new LictorError('rejected', message, { cause });
-}
-
-/** Checks every definition before the first registration, so that an invalid one changes nothing. @throws LictorError */
-export function checkDefinitions(config: RuntimeConfig): void {
-  const attempt = (what: string, action: () => void): void => {
-    try {
-      action();
-    } catch (thrown) {
-      const error = LictorError.from(thrown);
-      throw new LictorError(error.code, `${what}: ${error.message}`, { cause: error });
-    }
-  };
-  for (const service of config.services) {
-    attempt(`service ${JSON.stringify(service.Name)}`, () => {
-      validateService(service);
-      for (const check of [...(service.Check ? [service.Check] : []), ...service.Checks]) checkRunnable(check, 'config', config);
-    });
-  }
-  for (const check of config.checks) {
-    attempt(`check ${JSON.stringify(check.Name)}`, () => {
-      const problem = validateCheck(check);
-      if (problem !== undefined) throw new LictorError('invalid-argument', problem);
-      checkRunnable(check, 'config', config);
-    });
-  }
 }

@@ -50,6 +50,8 @@ export interface LocalStore {
   removeCheck(id: string): void;
   saveCheckState(state: StoredCheckState): void;
   removeCheckState(checkId: string): void;
+  /** Removes the TTL reports of all other checks, such as those that were deleted from the files while the agent was stopped. */
+  retainCheckStates(checkIds: Iterable<string>): void;
   saveSidecarPorts(ports: Readonly<Record<string, number>>): void;
   saveExposedPorts(ports: ReadonlyMap<string, number>): void;
   /** Resolves when all changes are on disk. @throws LictorError `internal` when a write fails */
@@ -71,6 +73,7 @@ export const memoryStore: LocalStore = {
   removeCheck: nothing,
   saveCheckState: nothing,
   removeCheckState: nothing,
+  retainCheckStates: nothing,
   saveSidecarPorts: nothing,
   saveExposedPorts: nothing,
   settled: () => Promise.resolve(),
@@ -88,10 +91,7 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
   const { folders, portsFile, exposedPortsFile } = pathsIn(dataDir);
   for (const folder of Object.values(folders)) mkdirSync(folder, { recursive: true, mode: 0o700 });
   const loadAll = <T>(folder: string, isValid: (value: unknown) => value is T): T[] =>
-    readdirSync(folder)
-      .filter((name) => /^[0-9a-f]{64}\.json$/.test(name))
-      .sort()
-      .flatMap((name) => readRow(join(folder, name), isValid, logger) ?? []);
+    rowFilesIn(folder).flatMap((file) => readRow(file, isValid, logger) ?? []);
   const files = new DurableFiles();
   const write = (file: string, value: object): void => files.put(file, encodeRow(value));
   const state = (checkId: string): string => join(folders.states, fileName(checkId));
@@ -113,6 +113,10 @@ export function createFileStore(dataDir: string, logger: Logger): LocalStore {
     removeCheck: (id) => files.remove(join(folders.checks, fileName(id))),
     saveCheckState: (stored) => write(state(stored.checkId), stored),
     removeCheckState: (checkId) => files.remove(state(checkId)),
+    retainCheckStates: (checkIds) => {
+      const kept = new Set(Array.from(checkIds, state));
+      for (const file of rowFilesIn(folders.states)) if (!kept.has(file)) files.remove(file);
+    },
     saveSidecarPorts: (ports) => write(portsFile, { ports }),
     saveExposedPorts: (ports) => write(exposedPortsFile, { ports: Object.fromEntries(ports) }),
     settled: () =>
@@ -144,6 +148,13 @@ function pathsIn(dataDir: string) {
     portsFile: join(dataDir, 'services', 'sidecar-ports.json'),
     exposedPortsFile: join(dataDir, 'checks', 'exposed-ports.json'),
   };
+}
+
+function rowFilesIn(folder: string): string[] {
+  return readdirSync(folder)
+    .filter((name) => /^[0-9a-f]{64}\.json$/.test(name))
+    .sort()
+    .map((name) => join(folder, name));
 }
 
 function encodeRow(value: object): string {

@@ -25,6 +25,8 @@ export interface Refusal {
  */
 export interface ServiceRecord {
   service: NodeService;
+  /** The service without the values adopted from the catalog; absent for a row that only the catalog has. */
+  readonly registered?: NodeService;
   readonly token: Secret;
   readonly source: RegisterOptions['source'];
   isInSync: boolean;
@@ -100,8 +102,13 @@ export class LocalState {
   }
 
   putService(service: NodeService, token: Secret, source: RegisterOptions['source']): void {
-    this.services.set(service.ID, { service, token, source, isInSync: false, isDeleted: false });
+    this.services.set(service.ID, { service, registered: service, token, source, isInSync: false, isDeleted: false });
     this.#liveServices.set(service.ID, service);
+    for (const record of this.checksOf(service.ID)) {
+      record.check = { ...record.check, ServiceName: service.Service, ServiceTags: service.Tags };
+      record.isInSync = false;
+      this.#liveChecks.set(record.check.CheckID, record.check);
+    }
     this.#serviceChanged(service.ID);
     this.#healthChanged(service.ID);
     this.markDirty();
@@ -155,6 +162,7 @@ export class LocalState {
     if (record === undefined || record.isDeleted) return;
     this.exposeCheck(id, undefined);
     record.deferred?.cancel();
+    record.criticalSinceMs = undefined;
     record.isDeleted = true;
     record.isInSync = false;
     this.#liveChecks.delete(id);

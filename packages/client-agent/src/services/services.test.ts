@@ -76,12 +76,11 @@ describe('registering a service with a sidecar', () => {
     expect([...agent.services.list().keys()]).toEqual(['web', 'web-sidecar-proxy']);
   });
 
-  it('removes the sidecar with its block in the definition, and with its parent', async () => {
+  it('keeps the sidecar when a registration omits it, as in Consul, and removes it with its parent', async () => {
     const { agent } = await start();
     await agent.services.register(WEB, API);
     await agent.services.register(serviceOf({ name: 'web', port: 8080 }), API);
-    expect([...agent.services.list().keys()]).toEqual(['web']);
-    await agent.services.register(WEB, API);
+    expect([...agent.services.list().keys()]).toEqual(['web', 'web-sidecar-proxy']);
     await agent.services.deregister('web');
     expect(agent.services.list().size).toBe(0);
     expect(agent.checks.list().size).toBe(0);

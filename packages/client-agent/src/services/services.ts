@@ -1,23 +1,15 @@
 import type { EffectiveService, LocalServices, RegisterOptions } from '@lictor/api/internal';
 import type { Logger } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
-import {
-  assignCheckIds,
-  expandSidecar,
-  NODE_MAINTENANCE_ID,
-  type NormalisedService,
-  normaliseService,
-  serviceMaintenanceId,
-  sidecarId,
-  validateService,
-} from '@lictor/mesh/internal';
+import { NODE_MAINTENANCE_ID, serviceMaintenanceId, sidecarId } from '@lictor/mesh/internal';
 import { LictorError, NO_TOKEN, type NodeService, Secret, type ServiceDefinition } from '@lictor/protocol/internal';
-import { type CheckManager, checkRunnable } from '../checks/index.ts';
+import type { CheckManager } from '../checks/index.ts';
 import type { LocalStore } from '../local/persistence.ts';
-import { createMaintenanceRow, withFamilyAddresses } from '../local/rows.ts';
+import { createMaintenanceRow } from '../local/rows.ts';
 import type { LocalState } from '../local/state.ts';
 import type { EffectiveServices } from './effective.ts';
-import { SidecarPorts } from './sidecar-ports.ts';
+import { planRegistrations, type Registration } from './registration.ts';
+import type { SidecarPorts } from './sidecar-ports.ts';
 
 const DNS_LABEL = /^[a-zA-Z0-9-]+$/;
 
@@ -26,6 +18,7 @@ export interface ServiceRegistryDeps {
   readonly store: LocalStore;
   readonly checks: CheckManager;
   readonly effective: EffectiveServices;
+  readonly sidecarPorts: SidecarPorts;
   readonly logger: Logger;
   readonly config: () => RuntimeConfig;
 }
@@ -33,11 +26,9 @@ export interface ServiceRegistryDeps {
 /** The services of this agent. A registration is applied completely or not at all. */
 export class ServiceRegistry implements LocalServices {
   readonly #deps: ServiceRegistryDeps;
-  readonly #sidecarPorts: SidecarPorts;
 
   constructor(deps: ServiceRegistryDeps) {
     this.#deps = deps;
-    this.#sidecarPorts = new SidecarPorts(deps.store);
   }
 
   list(): ReadonlyMap<string, NodeService> {
@@ -57,26 +48,20 @@ export class ServiceRegistry implements LocalServices {
   }
 
   async register(definition: ServiceDefinition, options: RegisterOptions): Promise<void> {
-    validateService(definition);
     const config = this.#deps.config();
-    const main = withCheckIds(normaliseService(definition));
-    const sidecar = this.#placeSidecar(definition, config);
-    const sidecarToken = definition.Connect?.SidecarService?.Token ?? '';
-    const ownToken = definition.Token === '' ? options.token : new Secret(definition.Token);
-    const own: RegisterOptions = { ...options, token: ownToken };
-    for (const check of [...main.checks, ...(sidecar?.checks ?? [])]) checkRunnable(check, options.source, config);
+    const ports = this.#deps.sidecarPorts.plan(this.list(), config.sidecarPorts);
+    const registrations = planRegistrations(definition, options, config, ports.allocate);
     // The steps from here on cannot fail.
-    this.#warnAboutNames(main.service);
-    this.#put(main, own);
-    if (sidecar !== undefined) this.#put(sidecar, sidecarToken === '' ? own : { ...own, token: new Secret(sidecarToken) });
-    else this.#removeOwnSidecar(main.service.ID);
+    ports.commit();
+    for (const registration of registrations) this.#putWithChecks(registration);
     await this.#deps.store.settled();
   }
 
   async deregister(id: string): Promise<void> {
     if (!this.#deps.state.liveServices.has(id)) throw unknownService(id);
-    this.#remove(id);
-    this.#removeOwnSidecar(id);
+    this.drop(id);
+    // A sidecar with its own registration stays.
+    if (this.get(sidecarId(id))?.LocallyRegisteredAsSidecar) this.drop(sidecarId(id));
     await this.#deps.store.settled();
   }
 
@@ -91,63 +76,43 @@ export class ServiceRegistry implements LocalServices {
     this.#setMaintenance(undefined, NODE_MAINTENANCE_ID, enable, reason, token);
   }
 
-  /**
-   * Restores the services of the last run. Definitions in configuration files take precedence. It is called once, before the checks are
-   * restored.
-   */
+  /** Restores the services of the last run. It is called once, before the configuration files are applied. */
   restore(): void {
     const { store, state, logger } = this.#deps;
     for (const { service, token } of store.loadServices()) {
-      if (state.liveServices.has(service.ID)) {
-        store.removeService(service.ID);
-        continue;
-      }
       logger.debug('restored service definition from file', { service: service.ID });
       state.putService(service, token === '' ? NO_TOKEN : new Secret(token), 'api');
     }
-    this.#sidecarPorts.retain(
-      new Set([...state.liveServices.values()].filter((service) => service.LocallyRegisteredAsSidecar).map(({ ID }) => ID)),
-    );
   }
 
-  #put({ service: normalised, checks }: NormalisedService, options: RegisterOptions): void {
+  /** Adds or replaces a valid service, without its checks. */
+  put(service: NodeService, { token, source }: RegisterOptions): void {
     const { state, store } = this.#deps;
-    const service = withFamilyAddresses(normalised);
-    // A reload replaces only the checks of configuration files, so that it does not end maintenance mode or drop checks of the API.
-    const replaceable = state.checksOf(service.ID).filter(({ source }) => options.source === 'api' || source === 'config');
-    const existing = new Set(replaceable.map(({ check }) => check.CheckID));
-    state.putService(service, options.token, options.source);
-    if (options.source === 'api') store.saveService({ service, token: options.token.reveal() });
+    if (!service.LocallyRegisteredAsSidecar) this.#warnAboutNames(service);
+    state.putService(service, token, source);
+    if (source === 'api') store.saveService({ service, token: token.reveal() });
     else store.removeService(service.ID);
+  }
+
+  /** Removes a service with its checks. */
+  drop(id: string): void {
+    const { state, store, checks, sidecarPorts } = this.#deps;
+    for (const { check } of state.checksOf(id)) checks.drop(check.CheckID);
+    state.removeService(id);
+    store.removeService(id);
+    sidecarPorts.release(id);
+  }
+
+  #putWithChecks({ service, checks, options }: Registration): void {
+    // A definition from a file replaces only the checks of files, so that it does not end maintenance mode or drop checks of the API.
+    const replaceable = this.#deps.state.checksOf(service.ID).filter(({ source }) => options.source === 'api' || source === 'config');
+    const existing = new Set(replaceable.map(({ check }) => check.CheckID));
+    this.put(service, options);
     for (const check of checks) {
       existing.delete(check.CheckID);
       this.#deps.checks.put(check, service, options, 'service');
     }
     if (options.replaceExistingChecks === true) for (const checkId of existing) this.#deps.checks.drop(checkId);
-  }
-
-  #placeSidecar(definition: ServiceDefinition, config: RuntimeConfig): NormalisedService | undefined {
-    const draft = expandSidecar(definition, 'auto');
-    if (draft === undefined) return undefined;
-    const { service } = draft;
-    if (service.Port !== 0 || service.SocketPath !== '') return withCheckIds(draft);
-    const port = this.#sidecarPorts.allocate(service.ID, this.list().values(), config.sidecarPorts);
-    const placed = expandSidecar(definition, port);
-    return placed === undefined ? undefined : withCheckIds(placed);
-  }
-
-  #remove(id: string): void {
-    const { state, store, checks } = this.#deps;
-    for (const { check } of state.checksOf(id)) checks.drop(check.CheckID);
-    state.removeService(id);
-    store.removeService(id);
-    this.#sidecarPorts.release(id);
-  }
-
-  /** Removes the sidecar that was registered with its parent. A sidecar with its own registration stays. */
-  #removeOwnSidecar(parentId: string): void {
-    const id = sidecarId(parentId);
-    if (this.get(id)?.LocallyRegisteredAsSidecar) this.#remove(id);
   }
 
   #setMaintenance(service: NodeService | undefined, checkId: string, enable: boolean, reason: string, token: Secret): void {
@@ -173,10 +138,6 @@ export class ServiceRegistry implements LocalServices {
       if (tagReason !== undefined) logger.debug(`Service tag will not be discoverable via DNS ${tagReason}`, { tag });
     }
   }
-}
-
-function withCheckIds({ service, checks }: NormalisedService): NormalisedService {
-  return { service, checks: assignCheckIds(service, checks) };
 }
 
 function unknownService(id: string): LictorError {
