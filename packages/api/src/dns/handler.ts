@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { type Clock, doneWithin, type Logger, memoised, messageOf, type Metrics, type Random, TokenBucket } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import type { Secret, ServerRpc } from '@lictor/protocol/internal';
 import type { AgentCache } from '../contracts/index.ts';
@@ -12,6 +12,11 @@ import { type DnsTransport, recurse, type RecursorOptions } from './recursor.ts'
 import { soaRecord } from './resolve/apex.ts';
 import { NO_SUCH_NAME, resolutionOfError, type ResolveContext } from './resolve/context.ts';
 import { resolveReverse } from './resolve/index.ts';
+
+/** How long a reverse question waits for the servers before the recursors get it. Resolvers usually give up after five seconds. */
+const REVERSE_WAIT_MS = 2000;
+/** Limits the log lines about failed lookups, because every question fails during an outage. */
+const failureLogLimit = memoised((_logger: Logger) => new TokenBucket({ perSecond: 0.1, burst: 3 }));
 
 export interface DnsDeps {
   /** The configuration in force; a reload can change it. */
@@ -110,20 +115,43 @@ async function answer(
   if (type === TYPE.AXFR) return fit(withoutAnswers(RCODE.NOTIMP), false);
   if (own !== undefined) {
     const walk: AliasWalk = { domains, recursors: recursorsOf(config), deps: deps };
-    const found = await resolveWithAliases(context, trimDot(name), type, walk).catch(resolutionOfError);
+    const found = await resolveWithAliases(context, trimDot(name), type, walk).catch((error: unknown) => failedLookup(deps, name, error));
     // An answer without records gets an SOA record, which has the time in it.
     if (found.answers.length > 0) recording?.store({ request, resolution: found });
     return fit(withSoa(context, found), true);
   }
   if (isReverse(name)) {
-    const address = parseReverse(name);
-    const found = address === undefined ? undefined : await resolveReverse(context, trimDot(name), type, address).catch(resolutionOfError);
+    const found = await findReverse(deps, context, request);
     if (found !== undefined) return fit(withSoa(context, found), true);
     const nothing = isReverseNetwork(name) ? withoutAnswers(RCODE.NOERROR) : NO_SUCH_NAME;
     if (config.dns.recursors.length === 0) return fit(withSoa(context, nothing), true);
   }
   if (config.dns.recursors.length === 0) return fit(withoutAnswers(RCODE.REFUSED), false);
   return (await recurse(message, transport, recursorsOf(config), deps)) ?? fit(withoutAnswers(RCODE.SERVFAIL), false);
+}
+
+/** Most reverse questions are about addresses outside the catalog, so the recursors get them also when the servers fail or are slow. */
+async function findReverse(
+  deps: DnsDeps,
+  context: ResolveContext,
+  { question: { name, type } }: DnsRequest,
+): Promise<Resolution | undefined> {
+  const address = parseReverse(name);
+  if (address === undefined) return undefined;
+  const { recursors } = context.config.dns;
+  const lookup = resolveReverse(context, trimDot(name), type, address).catch((error: unknown) => {
+    const failure = failedLookup(deps, name, error);
+    return recursors.length === 0 ? failure : undefined;
+  });
+  return recursors.length === 0 || (await doneWithin(deps.clock, REVERSE_WAIT_MS, lookup)) ? lookup : undefined;
+}
+
+function failedLookup({ clock, logger }: DnsDeps, name: string, error: unknown): Resolution {
+  const resolution = resolutionOfError(error);
+  if (resolution.rcode === RCODE.SERVFAIL && failureLogLimit(logger).take(clock.monotonic())) {
+    logger.warn('dns: lookup failed', { name, error: messageOf(error) });
+  }
+  return resolution;
 }
 
 export function fitOptions({ dns }: RuntimeConfig, transport: DnsTransport, authoritative: boolean): FitOptions {

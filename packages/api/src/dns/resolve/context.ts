@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
+import { isTokenNotFound } from '@lictor/mesh/internal';
 import {
   type CallOptions,
   LictorError,
@@ -49,11 +50,11 @@ export async function read<M extends ReadMethod>(
   return reply.value as RpcValue<M>;
 }
 
-/** The answer for a failed read. Names that the token may not read do not exist. */
+/** The answer for a failed read. Names that the token may not read do not exist, but an unknown token is a failure of this agent. */
 export function resolutionOfError(thrown: unknown): Resolution {
   const { code } = LictorError.from(thrown);
   const hidden = code === 'permission-denied' || code === 'no-path-to-datacenter' || code === 'not-found';
-  return { rcode: hidden ? RCODE.NXDOMAIN : RCODE.SERVFAIL, answers: [], authorities: [] };
+  return { rcode: hidden && !isTokenNotFound(thrown) ? RCODE.NXDOMAIN : RCODE.SERVFAIL, answers: [], authorities: [] };
 }
 
 export const NO_SUCH_NAME: Resolution = { rcode: RCODE.NXDOMAIN, answers: [], authorities: [] };
