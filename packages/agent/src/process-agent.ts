@@ -175,6 +175,7 @@ async function startRole(startup: Startup, gossip: Gossip | undefined): Promise<
     datacenters: gossip?.datacenters,
     federation: gossip?.federation,
     keyrings: gossip?.keyrings,
+    wasMember: gossip?.wasMember,
     currentConfig: () => startup.inForce.config,
     agentToken: () => tokens.forAgent(),
     replicationToken: () => tokens.get('replication'),

@@ -42,3 +42,4 @@ export { servicesTable } from './state/tables/catalog.ts';
 export * from './deprecated-internal.ts';
 // The agent's `ServerTiming` passes a deprecated option on.
 export { completeOverrides as createServerConfig, type ServerConfigOverrides } from './released.ts';
+export type { MemberPool } from './cluster/directory.ts';

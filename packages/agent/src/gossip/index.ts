@@ -18,6 +18,8 @@ export interface Gossip {
   /** Present when other datacenters are reached through their mesh gateways. */
   readonly federation?: GatewayFederation | undefined;
   readonly keyrings: GossipKeyrings;
+  /** Whether the node was a living member of the LAN pool when this agent last ran. */
+  readonly wasMember?: (name: string) => boolean;
   /** Joins the configured addresses. Resolves with true when a member has answered, with false when all attempts were used up. */
   join(): Promise<boolean>;
   /** Resolves when this agent knows another member of the LAN pool, or at once when no member is to be joined. */
@@ -76,6 +78,7 @@ export async function startGossip(currentConfig: () => RuntimeConfig, { logger, 
       datacenters: wanPool === undefined ? undefined : datacentersOf(wanPool),
       federation,
       keyrings: keyringsOf(lanPool, wanPool),
+      wasMember: (name) => started.some(({ pool, snapshotStore }) => pool === lanPool && snapshotStore?.wasMember(name) === true),
       join: async () => {
         for (const { snapshotStore } of started) void snapshotStore?.rejoin(config.gossip.rejoinsAfterLeave, stopping.signal);
         void federation?.followPrimary(() => currentConfig().gossip.federation?.primaryGateways ?? [], stopping.signal);

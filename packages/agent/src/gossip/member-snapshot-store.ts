@@ -23,6 +23,11 @@ export class MemberSnapshotStore {
     });
   }
 
+  /** Whether the node was a living member when this agent last ran. */
+  wasMember(name: string): boolean {
+    return this.#before.members.has(name);
+  }
+
   /** Joins the members that were there when this agent last ran. Never rejects. */
   async rejoin(evenAfterLeave: boolean, signal: AbortSignal): Promise<void> {
     if (this.#before.hasLeft && !evenAfterLeave) return;

@@ -2,13 +2,18 @@ import { joinHostPort } from '@lictor/base';
 import { type KnownServer, type ServerSource, toApiCoordinate } from '@lictor/client-agent/internal';
 import type { GossipPool } from '@lictor/gossip';
 import { hostOfMember, isServerMember, type Member, portOfMember } from '@lictor/protocol/internal';
-import type { DatacenterDirectory, ServerCandidates, WanServer } from '@lictor/server/internal';
+import type { DatacenterDirectory, MemberPool, ServerCandidates, WanServer } from '@lictor/server/internal';
 
 // These functions present the servers among a pool's members to the parts of an agent that call them.
 
 /** The other servers of this datacenter, for a server that forms or joins a cluster. */
 export function candidatesOf(pool: GossipPool): ServerCandidates {
   return { addresses: () => serversOf(pool).map(({ address }) => address), onChange: (listener) => pool.onChange(listener) };
+}
+
+/** The members whose nodes the leader keeps in the catalog. */
+export function memberPoolOf(pool: GossipPool, wasMember: (name: string) => boolean = () => false): MemberPool {
+  return { members: () => pool.members(), onChange: (listener) => pool.onChange(listener), wasMember };
 }
 
 /** The servers that a client agent can call. */

@@ -24,6 +24,8 @@ export interface RoleDeps extends CommonDeps {
   readonly metrics: Metrics;
   /** Undefined for a development server without gossip. */
   readonly lan: GossipPool | undefined;
+  /** Whether the node was a living member of the LAN pool when this agent last ran. */
+  readonly wasMember?: ((name: string) => boolean) | undefined;
   /** Undefined without a WAN pool. */
   readonly datacenters: DatacenterDirectory | undefined;
   /** Present when other datacenters are reached through their mesh gateways. */

@@ -13,7 +13,7 @@ import {
   type PeeringPort,
 } from '@lictor/server/internal';
 import { measureDisk } from '../system-adapters.ts';
-import { candidatesOf } from '../gossip/servers.ts';
+import { candidatesOf, memberPoolOf } from '../gossip/servers.ts';
 import { snapshotPlanOf } from './snapshot-plan.ts';
 import { createCaProviders } from './ca-providers.ts';
 import { systemMemoryGauge } from './memory-gauge.ts';
@@ -24,7 +24,7 @@ import { serverStats } from './stats.ts';
 /** Creates the role of a server, which keeps the replicated state and votes in Raft. @throws LictorError for TLS files that cannot be used */
 export function createServerRole(
   config: RuntimeConfig,
-  { lan, datacenters, keyrings, serverTiming, machine, rpcTls, currentConfig, ...deps }: RoleDeps,
+  { lan, wasMember, datacenters, keyrings, serverTiming, machine, rpcTls, currentConfig, ...deps }: RoleDeps,
 ): NodeRole {
   const { serverSettings } = config;
   // Without gossip no other server can find this one, so it does not listen for them.
@@ -42,7 +42,11 @@ export function createServerRole(
     measureDisk: machine.measureDisk ?? measureDisk,
     memory: machine.memory ?? systemMemoryGauge(),
     onFailure: failed.resolve,
-    ...(lan !== undefined && { candidates: candidatesOf(lan), pool: lan, fireEvent: (event) => fireInPool(lan, event) }),
+    ...(lan !== undefined && {
+      candidates: candidatesOf(lan),
+      pool: memberPoolOf(lan, wasMember),
+      fireEvent: (event) => fireInPool(lan, event),
+    }),
     ...(lan !== undefined && { clientSettings: () => clientSettingsOf(config, lan) }),
     ...(datacenters !== undefined && { datacenters }),
     ...(keyrings !== undefined && { keyrings }),

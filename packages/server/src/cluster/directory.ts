@@ -46,6 +46,8 @@ export interface MemberPool {
   members(): readonly Member[];
   /** Calls the listener after each change, with the member's name when one was pruned or reaped. Returns a function that unsubscribes. */
   onChange(listener: (removed?: string) => void): () => void;
+  /** Whether the node was a living member when this server last stopped. Default: false. */
+  wasMember?(name: string): boolean;
 }
 
 /** The pool of a server without gossip: the servers are its only members. */

@@ -19,18 +19,24 @@ export interface BootstrapDeps {
 /**
  * Writes the entries of `config_entries.bootstrap` that do not exist yet. Existing entries are never overwritten, because an operator may have
  * changed them. It runs when leadership is gained, and has to be repeated after a rejection.
- * @throws LictorError for an entry that is invalid or that the state refuses
+ * @throws LictorError for an entry that is invalid or, after all others were written, for the first that the state refuses
  */
 export async function bootstrapConfigEntries(entries: readonly Readonly<Record<string, unknown>>[], deps: BootstrapDeps): Promise<void> {
+  const failures: unknown[] = [];
   for (const entry of entries.map(parseBootstrapEntry)) {
     if (deps.isReplicating === true && isReplicatedKind(entry.Kind)) continue;
     const reader = deps.reader();
     if (readConfigEntry(reader, entry.Kind, entry.Name) !== undefined) continue;
-    requireFeaturesOf(entry, reader);
-    const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, cas: 0 };
-    await deps.propose(CONFIG_ENTRY_APPLY, body);
-    deps.logger.info('Bootstrapped config entry', { kind: entry.Kind, name: entry.Name });
+    try {
+      requireFeaturesOf(entry, reader);
+      const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, cas: 0 };
+      await deps.propose(CONFIG_ENTRY_APPLY, body);
+      deps.logger.info('Bootstrapped config entry', { kind: entry.Kind, name: entry.Name });
+    } catch (error) {
+      failures.push(error);
+    }
   }
+  if (failures.length > 0) throw failures[0];
 }
 
 function parseBootstrapEntry(entry: Readonly<Record<string, unknown>>, position: number): ConfigEntry {

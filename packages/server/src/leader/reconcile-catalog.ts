@@ -50,6 +50,12 @@ export function correctionsFor(
   return [{ type: CATALOG_DEREGISTER, body: { node: node.Node, serviceId: '', checkId: '' } }];
 }
 
+/** The changes that mark a node as failed although gossip has no member for it. */
+export function correctionsForLost(reader: StateReader, name: string): readonly Correction[] {
+  const node = reader.get(nodesTable, nodeKey(name));
+  return node === undefined ? [] : markCritical(reader, node);
+}
+
 function whenAlive(reader: StateReader, node: Node | undefined, member: Member, pool: MemberPool): readonly Correction[] {
   const known = reader.get(servicesTable, serviceKey(member.name, CONSUL_SERVICE));
   const body = missingRegistration(reader, node, member, known);

@@ -9,6 +9,7 @@ import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { FEATURE_LEVEL } from '../fsm/features.ts';
 import { catalogReads, catalogWrites } from '../rpc/endpoints/catalog.ts';
 import { healthReads } from '../rpc/endpoints/health.ts';
+import { checksTable } from '../state/tables/catalog.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../testing/endpoints.ts';
 import { bootstrapConfigEntries } from './bootstrap-config-entries.ts';
 import { MemberReconciler } from './reconcile-members.ts';
@@ -49,6 +50,7 @@ beforeEach(() => {
     metrics: silentMetrics,
     pool: {
       members: () => members,
+      wasMember: (name) => name === CLIENT.name,
       onChange: (listener) => {
         listeners.add(listener);
         return () => void listeners.delete(listener);
@@ -232,6 +234,28 @@ describe('client agents', () => {
     expect(node?.ID).toBe('00000000-0000-0000-0000-000000000007');
   });
 
+  it('that died while the servers were down fail after 30 seconds, unlike those of a restored snapshot', async () => {
+    const failing = () => [...server.reader().scan(checksTable)].filter(({ Status }) => Status === 'critical').map(({ Node }) => Node);
+    await reconciler.start();
+    await know(CLIENT, { ...CLIENT, id: '00000000-0000-0000-0000-000000000009', name: 'restored' });
+    reconciler.stop();
+    await know();
+    await reconciler.start();
+    await pass(29_000);
+    expect(failing()).toEqual([]);
+    await pass(1000);
+    expect(failing()).toEqual(['client']);
+  });
+
+  it('are deregistered although the removal of another one always fails', async () => {
+    await reconciler.start();
+    await know(CLIENT, { ...CLIENT, id: '00000000-0000-0000-0000-000000000009', name: 'third' });
+    refused = 'client';
+    await know();
+    await pass(360_000);
+    expect(nodes()).toEqual(['client', 'obs']);
+  });
+
   it('that gossip no longer knows are deregistered after five minutes of leadership, unlike external nodes', async () => {
     await server.call('Catalog.Register', catalogWrites['Catalog.Register'], registration({ Node: 'external', Address: '10.0.0.9' }));
     await reconciler.start();
@@ -283,6 +307,13 @@ describe('the entries of config_entries.bootstrap', () => {
   it('are written when they do not exist', async () => {
     await bootstrap(entry);
     expect(readConfigEntry(server.reader(), 'service-defaults', 'web')).toMatchObject({ Protocol: 'http' });
+  });
+
+  it('are written although an earlier one is refused, which may depend on them', async () => {
+    const router = { kind: 'service-router', name: 'web' };
+    await expect(bootstrap(router, entry)).rejects.toThrow('protocol');
+    await bootstrap(router, entry);
+    expect(readConfigEntry(server.reader(), 'service-router', 'web')).toBeDefined();
   });
 
   it('never overwrite an existing entry', async () => {

@@ -6,7 +6,7 @@ import type { LeaderTask } from '../consensus/leader-task.ts';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../fsm/commands/catalog.ts';
 import { nodeKey } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
-import { correctionsFor, memberNodes } from './reconcile-catalog.ts';
+import { correctionsFor, correctionsForLost, memberNodes } from './reconcile-catalog.ts';
 
 /** Consul's reconcile interval. */
 const PERIOD_MS = 60_000;
@@ -14,6 +14,11 @@ const PERIOD_MS = 60_000;
 const RETRY: Backoff = { firstMs: 1000, maxMs: PERIOD_MS };
 /** A new leader waits this long before it removes nodes without a member, because it may not know all members yet. */
 const MISSING_AFTER_MS = 300_000;
+/**
+ * Gossip never reports the failure of a member that died while the servers were down. Such a node is marked as failed after this time.
+ * Nodes from a restored snapshot are spared, because their agents may still be moving to this cluster.
+ */
+const LOST_AFTER_MS = 30_000;
 
 export interface ReconcileDeps {
   readonly clock: Clock;
@@ -42,7 +47,7 @@ export class MemberReconciler implements LeaderTask {
   #mustRunAgain = false;
   /** Consecutive rounds with a failure. */
   #failures = 0;
-  readonly #missing = new MissingNodeTracker(MISSING_AFTER_MS);
+  readonly #missing = new MissingNodeTracker();
 
   constructor(selfId: string, deps: ReconcileDeps) {
     this.#selfId = selfId;
@@ -97,7 +102,8 @@ export class MemberReconciler implements LeaderTask {
     if (!this.#isRunning) return;
     this.#failures = isComplete ? 0 : this.#failures + 1;
     this.#timer?.cancel();
-    this.#timer = clock.setTimer(isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures), () => void this.#run());
+    const pauseMs = isComplete ? PERIOD_MS : longestBackoffMs(RETRY, this.#failures);
+    this.#timer = clock.setTimer(Math.min(pauseMs, this.#missing.msUntilNext(LOST_AFTER_MS)), () => void this.#run());
   }
 
   /** Reconciles every member. Returns false when a change has failed and has to be retried soon. */
@@ -112,24 +118,29 @@ export class MemberReconciler implements LeaderTask {
         this.#deps.logger.error('failed to reconcile member', { member: member.name, error });
       }
     }
-    return (await this.#removeMissing()) && isComplete;
+    return (await this.#reconcileMissing()) && isComplete;
   }
 
-  /** Deregisters nodes whose members gossip no longer knows. False when one failed and has to be retried soon. */
-  async #removeMissing(): Promise<boolean> {
+  /** Fails, and later deregisters, nodes whose members gossip does not know. False when a change has to be retried soon. */
+  async #reconcileMissing(): Promise<boolean> {
     const { clock, pool, reader, propose, logger } = this.#deps;
     const known = new Set(pool.members().map(({ name }) => nodeKey(name)));
-    for (const node of this.#missing.missing(memberNodes(reader()), known, clock.monotonic())) {
+    let isComplete = true;
+    for (const [node, missingMs] of this.#missing.update(memberNodes(reader()), known, clock.monotonic())) {
       if (!this.#isRunning) return true;
       try {
-        await propose(CATALOG_DEREGISTER, { node, serviceId: '', checkId: '' } satisfies DeregisterBody);
-        logger.info('deregistered a node that is no longer a member', { node });
+        if (missingMs >= MISSING_AFTER_MS) {
+          await propose(CATALOG_DEREGISTER, { node, serviceId: '', checkId: '' } satisfies DeregisterBody);
+          logger.info('deregistered a node that is no longer a member', { node });
+        } else if (missingMs >= LOST_AFTER_MS && pool.wasMember?.(node) === true) {
+          for (const { type, body } of correctionsForLost(reader(), node)) await propose(type, body);
+        }
       } catch (error) {
-        logger.error('failed to deregister a node that is no longer a member', { node, error });
-        return false;
+        isComplete = false;
+        logger.error('failed to update a node that is no longer a member', { node, error });
       }
     }
-    return true;
+    return isComplete;
   }
 
   async #reconcile(member: Member): Promise<void> {
@@ -149,12 +160,8 @@ export class MemberReconciler implements LeaderTask {
 
 /** Tracks for how long expected nodes have been missing without a break. */
 class MissingNodeTracker {
-  readonly #afterMs: number;
   readonly #sinceMs = new Map<string, number>();
-
-  constructor(afterMs: number) {
-    this.#afterMs = afterMs;
-  }
+  #updatedMs = 0;
 
   clear(): void {
     this.#sinceMs.clear();
@@ -165,15 +172,22 @@ class MissingNodeTracker {
     this.#sinceMs.set(key, -Infinity);
   }
 
-  /** Returns the names of the `expected` nodes (by key) that have been absent from `present` for at least `afterMs` without a break. */
-  missing(expected: ReadonlyMap<string, string>, present: ReadonlySet<string>, nowMs: number): readonly string[] {
+  /** The time from the last update until another node will have been missing for `afterMs`; infinite when none will. */
+  msUntilNext(afterMs: number): number {
+    const waitsMs = Array.from(this.#sinceMs.values(), (sinceMs) => afterMs - (this.#updatedMs - sinceMs));
+    return waitsMs.reduce((least, waitMs) => (waitMs > 0 ? Math.min(least, Math.ceil(waitMs)) : least), Infinity);
+  }
+
+  /** Returns for how long each of the `expected` nodes (by key) has been absent from `present`, by the node's name. */
+  update(expected: ReadonlyMap<string, string>, present: ReadonlySet<string>, nowMs: number): ReadonlyMap<string, number> {
+    this.#updatedMs = nowMs;
     for (const key of this.#sinceMs.keys()) if (!expected.has(key) || present.has(key)) this.#sinceMs.delete(key);
-    const missing: string[] = [];
+    const missing = new Map<string, number>();
     for (const [key, name] of expected) {
       if (present.has(key)) continue;
       const sinceMs = this.#sinceMs.get(key) ?? nowMs;
       this.#sinceMs.set(key, sinceMs);
-      if (nowMs - sinceMs >= this.#afterMs) missing.push(name);
+      missing.set(name, nowMs - sinceMs);
     }
     return missing;
   }
