@@ -161,6 +161,7 @@ export function createServer(config: ServerConfig, given: ServerDeps): Server {
     storage,
     createTransport: (clusterId) => cluster.createTransport(clusterId),
     nameOf: (id) => cluster.nameOf(id),
+    isClusterWorking: (clusterId, membership) => cluster.isWorking(clusterId, membership),
   });
   void consensus.failed.then(given.onFailure);
   // The ACL system needs the forwarder, which is created later. It makes no call before `start`.

@@ -1,6 +1,6 @@
 import type { Random } from '@lictor/base';
 import type { CallOptions, ServerRpc } from '@lictor/protocol/internal';
-import type { Transport } from '@lictor/raft/internal';
+import type { Membership, Transport } from '@lictor/raft/internal';
 import { noLeader } from '../consensus/errors.ts';
 import type { RaftConsensus } from '../consensus/index.ts';
 import { announceLocalGateways } from '../federation/local-gateways.ts';
@@ -18,6 +18,7 @@ import type { ClusterLog } from './member-table.ts';
 import type { AgentAdmission, ClusterNetwork, ServedCall } from './network.ts';
 import { selfRecord, singleServerDirectory } from './self.ts';
 import { noTransport } from './transport.ts';
+import { isClusterWorking } from './working-cluster.ts';
 
 interface ClusterHandlers {
   readonly servers: ServerRpc;
@@ -73,6 +74,12 @@ export class Cluster {
   /** The Raft transport to the other servers. */
   createTransport(clusterId: string): Transport {
     return this.#network?.createTransport(clusterId) ?? noTransport;
+  }
+
+  /** Asks the other servers whether the cluster works without a recovery. It can be called before `join`. */
+  async isWorking(clusterId: string, membership: Membership): Promise<boolean> {
+    if (this.#network === null) return false;
+    return isClusterWorking(clusterId, membership, { selfId: this.#config.nodeId, clock: this.#deps.clock, network: this.#network });
   }
 
   /** The addresses of the other living servers. */

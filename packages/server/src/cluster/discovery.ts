@@ -1,5 +1,6 @@
 import type { Clock, Logger, Timer } from '@lictor/base';
 import { LictorError, rejected } from '@lictor/protocol/internal';
+import { LRUCache } from 'lru-cache';
 import type { ServerDirectory, ServerMember } from './directory.ts';
 import { type ClusterLog, type MemberRecord, MemberTable, type ServerHeartbeat } from './member-table.ts';
 
@@ -27,6 +28,8 @@ export interface DiscoveryDeps {
 }
 
 export const HEARTBEAT_INTERVAL_MS = 1000;
+/** The number of servers whose last logged error is remembered. */
+const MAX_LOGGED = 256;
 
 /**
  * Finds the other servers and tracks whether they are alive. It exchanges heartbeats with every candidate address and every known server,
@@ -39,9 +42,9 @@ export class ServerDiscovery implements ServerDirectory {
   readonly #table: MemberTable;
   readonly #listeners = new Set<() => void>();
   /** The latest reason for refusing each server's heartbeat, by node id, so that a reason is logged once. */
-  readonly #refusals = new Map<string, string>();
+  readonly #refusals = new LRUCache<string, string>({ max: MAX_LOGGED });
   /** The latest error of a heartbeat to each address, so that an error is logged once. */
-  readonly #failures = new Map<string, string>();
+  readonly #failures = new LRUCache<string, string>({ max: MAX_LOGGED });
   /** The ids of the clusters in which a server has answered a heartbeat of this server. */
   readonly #accepting = new Set<string>();
   #members: readonly ServerMember[];
@@ -109,6 +112,11 @@ export class ServerDiscovery implements ServerDirectory {
     const addresses = new Set([...this.#table.addresses(), ...this.#deps.candidates.addresses()]);
     addresses.delete(this.#table.self.rpcAddress);
     await Promise.all([...addresses].map((address) => this.#tryExchange(address)));
+  }
+
+  /** Sends one heartbeat as a member of that cluster, without recording the answer. @throws LictorError as `HeartbeatTransport` */
+  probe(address: string, clusterId: string): Promise<ServerHeartbeat> {
+    return this.#deps.transport.exchange(address, { ...this.#table.heartbeat(), from: { ...this.#table.self, clusterId } });
   }
 
   /**

@@ -1,3 +1,5 @@
+import { seededRandom } from '@lictor/base';
+import { TEST_SEED, volume } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { type MemberRecord, MemberTable } from './member-table.ts';
 
@@ -51,5 +53,45 @@ describe('a server that restarts with its clock set back', () => {
     const table = new MemberTable(record('b'));
     table.receive({ from: record('a'), known: [record('b', { incarnation: Number.MAX_SAFE_INTEGER })], alive: ['a'] }, 0);
     expect(table.self.incarnation).toBe(1000);
+  });
+});
+
+describe('years of replacing servers', () => {
+  it('admit every new server, and leave no trace of the old ones', () => {
+    const random = seededRandom(TEST_SEED);
+    const running: MemberTable[] = [];
+    let nowMs = 0;
+    const pass = (elapsedMs: number): void => {
+      nowMs += elapsedMs;
+      for (const to of running) {
+        to.updateStatuses(nowMs);
+        for (const from of running) if (from !== to) expect(to.receive(from.heartbeat(), nowMs)).toBeUndefined();
+      }
+    };
+    for (let count = 0; count < volume(200, 5000); count++) {
+      if (running.length === 4) {
+        const at = Math.floor(random.float() * running.length);
+        running[at]?.setSelf({ hasLeft: random.float() < 0.5 });
+        pass(1000);
+        running.splice(at, 1);
+      }
+      const added = new MemberTable(record(`server-${count}`));
+      running.push(added);
+      pass(10_000 + random.float() * (count % 200 < 100 ? 60_000 : 86_400_000));
+      added.setSelf({ clusterId: 'c' });
+      for (const table of running) expect(table.aliveIds(), `seed ${TEST_SEED}`).toEqual(running.map(({ self }) => self.id).sort());
+    }
+    for (let hour = 0; hour < 73; hour++) pass(3_600_000);
+    expect(running.map((table) => table.members(nowMs).length)).toEqual([4, 4, 4, 4]);
+  });
+
+  it('leave several failed servers with one name, all of which force-leave reaches', () => {
+    const table = new MemberTable(record('a'));
+    for (const id of ['b', 'c']) {
+      exchange(new MemberTable(record(id, { name: 'reused' })), table);
+      table.updateStatuses(10_000);
+    }
+    table.forceLeave('reused');
+    expect(table.addresses()).toEqual([]);
   });
 });

@@ -77,13 +77,13 @@ export class MemberTable {
     const refusal = this.#refusal(from);
     if (refusal !== undefined) return refusal;
     const row = this.#update(from, nowMs);
-    if (row === undefined) return undefined;
+    if (row === undefined) return `server ${from.name} cannot join, because the limit of ${MAX_MEMBERS} other servers is reached`;
     row.heardMs = nowMs;
     row.alive = alive;
     row.status = row.record.hasLeft ? 'left' : 'alive';
     for (const record of known) {
       if (record.id === this.#self.id) this.#raiseIncarnation(record);
-      else if (this.#refusal(record) === undefined) this.#update(record, nowMs);
+      else if (this.#isRelevant(record, alive) && this.#refusal(record) === undefined) this.#update(record, nowMs);
     }
     return undefined;
   }
@@ -102,10 +102,9 @@ export class MemberTable {
   }
 
   forceLeave(name: string): boolean {
-    const row = [...this.#rows.values()].find(({ record }) => record.name === name);
-    if (row === undefined) return false;
-    if (row.status !== 'alive') row.record = { ...row.record, hasLeft: true };
-    return true;
+    const rows = [...this.#rows.values()].filter(({ record }) => record.name === name);
+    for (const row of rows) if (row.status !== 'alive') row.record = { ...row.record, hasLeft: true };
+    return rows.length > 0;
   }
 
   /** Addresses of the known servers that have not left. */
@@ -145,10 +144,25 @@ export class MemberTable {
     }
   }
 
+  /** Whether to take a relayed record. Former servers are not added, because the tables would teach each other forgotten rows forever. */
+  #isRelevant({ id, hasLeft }: MemberRecord, alive: readonly string[]): boolean {
+    if (this.#rows.has(id) || alive.includes(id) || this.log.isPeer(id)) return true;
+    // A failed server may be the only sign of an existing cluster, beside which no second one must be bootstrapped.
+    return this.#self.clusterId === '' && !hasLeft && this.#rows.size < MAX_MEMBERS;
+  }
+
+  /** Forgets the server outside the Raft configuration that has been gone for the longest time. Returns false when there is none. */
+  #makeRoom(): boolean {
+    const [oldest] = [...this.#rows.values()]
+      .filter(({ status, record }) => status !== 'alive' && !this.log.isPeer(record.id))
+      .sort((left, right) => (left.heardMs ?? left.addedMs) - (right.heardMs ?? right.addedMs));
+    return oldest !== undefined && this.#rows.delete(oldest.record.id);
+  }
+
   #update(record: MemberRecord, nowMs: number): Row | undefined {
     const row = this.#rows.get(record.id);
     if (row === undefined) {
-      if (this.#rows.size >= MAX_MEMBERS) return undefined;
+      if (this.#rows.size >= MAX_MEMBERS && !this.#makeRoom()) return undefined;
       const added: Row = { record, heardMs: undefined, addedMs: nowMs, status: record.hasLeft ? 'left' : 'failed', alive: [] };
       this.#rows.set(record.id, added);
       this.#noteLogHolder(record);

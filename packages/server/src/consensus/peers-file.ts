@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import {
   InputError,
@@ -27,13 +28,19 @@ export interface Peer {
  * The file in Consul's format for Raft protocol 3: a list of objects with `id`, `address` and `non_voter`. The same servers always give the same
  * bytes, because the id of the recovered cluster is derived from them: servers that are recovered on different machines must get the same id.
  */
-export function encodePeers(peers: readonly Peer[]): string {
+export function encodePeers(peers: readonly Peer[], nonVoters: readonly string[] = []): string {
   const sorted = [...peers].sort((left, right) => (left.id < right.id ? -1 : 1));
   return `${JSON.stringify(
-    sorted.map(({ id, address }) => ({ id, address, non_voter: false })),
+    sorted.map(({ id, address }) => ({ id, address, non_voter: nonVoters.includes(id) })),
     undefined,
     2,
   )}\n`;
+}
+
+/** Identifies the content of a file, regardless of its formatting and order. */
+export function digestPeers({ addresses, learners }: Membership): string {
+  const listed = Object.entries(addresses).map(([id, address]) => ({ id, address }));
+  return hash('sha256', encodePeers(listed, learners));
 }
 
 /** @throws LictorError `invalid-argument`, whose message names the line of a syntax or type error */

@@ -23,7 +23,7 @@ import { Leadership } from './leadership.ts';
 import { FATAL, LogRecovery } from './log-recovery.ts';
 import type { Peer } from './peers-file.ts';
 import { IDENTITY_FILE, RaftDirectory } from './raft-directory.ts';
-import { recoverPeers } from './recover-peers.ts';
+import { type RecoverDeps, recoverPeers } from './recover-peers.ts';
 import { LastSeen } from './recovery/last-seen.ts';
 import { restoreThroughLog } from './restore.ts';
 import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
@@ -32,7 +32,7 @@ import { StorageWatch } from './storage-watch.ts';
 import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
 import type { Applied, Consensus, ResourceGuard } from './types.ts';
 
-export interface RaftConsensusDeps {
+export interface RaftConsensusDeps extends Pick<RecoverDeps, 'isClusterWorking'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -128,11 +128,11 @@ export class RaftConsensus implements Consensus {
   }
 
   async #open(): Promise<void> {
-    const { storage, random } = this.#deps;
+    const { storage, random, logger, isClusterWorking } = this.#deps;
     try {
       const identity = await this.#directory?.identity();
       if (identity !== undefined) {
-        const recover = { ...storage, directory: this.#directory as RaftDirectory, machine: this.#machine, logger: this.#deps.logger };
+        const recover = { ...storage, directory: this.#directory as RaftDirectory, machine: this.#machine, logger, isClusterWorking };
         await this.#run((await recoverPeers(identity, recover)) ?? identity.clusterId);
         return;
       }

@@ -6,7 +6,7 @@ import { readSmallFile, writeSmallFile } from './small-files.ts';
 export interface Identity {
   readonly clusterId: string;
   readonly nodeId: string;
-  /** SHA-256 of the peers.json from which the cluster was recovered; empty when there was none. */
+  /** SHA-256 of the peers.json from which the cluster was recovered; empty when there was none, `pending` during a recovery. */
   readonly recovery: string;
   readonly format: Format;
 }

@@ -11,11 +11,14 @@ import {
   type SnapshotStore,
   type StoredSnapshot,
 } from '@lictor/raft/internal';
-import { parsePeers, PEERS_FILE } from './peers-file.ts';
+import { digestPeers, parsePeers, PEERS_FILE } from './peers-file.ts';
 import type { Identity, RaftDirectory } from './raft-directory.ts';
 import type { RaftStateMachine } from './state-machine.ts';
 
 const DONE = `${PEERS_FILE}.applied`;
+const IGNORED = `${PEERS_FILE}.ignored`;
+/** Marks a recovery that has begun to change the stored data, so that the start after a crash completes it. */
+const PENDING = 'pending';
 const SLICE = 256;
 
 export interface RecoverDeps {
@@ -25,6 +28,8 @@ export interface RecoverDeps {
   /** The state machine into which the snapshot and the log are replayed. */
   readonly machine: RaftStateMachine;
   readonly logger: Logger;
+  /** Asks the other servers whether the cluster still has a quorum. */
+  readonly isClusterWorking: (clusterId: string, membership: Membership) => Promise<boolean>;
 }
 
 /**
@@ -32,22 +37,31 @@ export interface RecoverDeps {
  * does.
  *
  * 1. The whole log counts as committed.
- * 2. The recovered cluster gets a new id, which is the same on every server with the same file. Servers that were given up and return later
- *    cannot join it with their old log.
+ * 2. The recovered cluster gets a new id, which is the same on every server whose file lists the same servers. Servers that were given up
+ *    and return later cannot join it with their old log.
+ * 3. The file is ignored while the cluster works, because applying it would split the cluster.
  *
- * @returns The new id of the cluster; undefined without the file.
+ * @returns The id of the cluster; undefined without the file.
  */
 export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promise<string | undefined> {
   const { directory, log, snapshots, machine, logger } = deps;
   const text = await directory.read(PEERS_FILE);
   if (text === undefined) return undefined;
-  const recovery = hash('sha256', text);
   const membership = parsePeers(text);
+  const recovery = digestPeers(membership);
   const { hardState, entries } = await log.load();
   const latest = await snapshots.latest();
+  const current = newestMembership(entries, latest);
+  // Earlier releases recorded the hash of the text.
+  const wasApplied = identity.recovery === recovery || identity.recovery === hash('sha256', text);
   // A crash can leave an applied file behind. But a cluster that has grown since may need the same file again.
-  if (recovery === identity.recovery && isDeepStrictEqual(newestMembership(entries, latest), membership)) {
+  if (wasApplied && isDeepStrictEqual(current, membership)) {
     await directory.rename(PEERS_FILE, DONE);
+    return identity.clusterId;
+  }
+  if (identity.recovery !== PENDING && (await deps.isClusterWorking(identity.clusterId, current))) {
+    await directory.rename(PEERS_FILE, IGNORED);
+    logger.error('ignored peers.json, because the cluster still has a quorum: stop all servers before a recovery', { kept_as: IGNORED });
     return identity.clusterId;
   }
   if (latest !== undefined) await machine.restore(latest.state());
@@ -58,6 +72,7 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
   const last = tail.at(-1) ?? latest?.meta;
   if (last === undefined) throw new LictorError('internal', `${PEERS_FILE} exists, but this server has no log to recover from`);
   // In this order, each step can be repeated after a crash in the next one.
+  await directory.adopt(identity.clusterId, PENDING, identity.format);
   await snapshots.save({ index: last.index, term: last.term, membership }, machine.snapshot());
   await log.clear();
   await log.write({ hardState: { term: Math.max(hardState.term, last.term), vote: undefined, commit: last.index }, entries: [] });
@@ -78,6 +93,6 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
 }
 
 export function newestMembership(entries: readonly Entry[], snapshot: StoredSnapshot | undefined): Membership {
-  const entry = entries.findLast(({ kind }) => kind === 'membership');
+  const entry = entries.findLast(({ kind, index }) => kind === 'membership' && index > (snapshot?.meta.index ?? 0));
   return entry === undefined ? (snapshot?.meta.membership ?? EMPTY_MEMBERSHIP) : decodeMembership(entry.data);
 }
