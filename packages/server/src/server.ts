@@ -152,6 +152,7 @@ export function createServer(config: ServerConfig, given: ServerDeps): Server {
     memory,
     measureDisk: measureDisk === undefined || dataDir === null ? undefined : () => measureDisk(dataDir),
     consensus: () => consensus,
+    isMember: (node) => pool.members().some(({ name }) => name === node),
     others: () => leader.autopilot.servers().filter(({ id }) => id !== nodeId),
   });
   const consensus = new RaftConsensus(config, fsm, {

@@ -16,6 +16,8 @@ export interface ResourceMonitorDeps {
   readonly consensus: () => Pick<RaftConsensus, 'isLeader' | 'transferLeadership' | 'fitLogTo' | 'compact' | 'logFault' | 'disk'>;
   /** The other servers, as autopilot has last seen them. */
   readonly others: () => readonly TrackedServer[];
+  /** Whether gossip knows a node of this name. */
+  readonly isMember: (node: string) => boolean;
   /** Measures the disk of the log. It is undefined when everything is in memory. */
   readonly measureDisk: (() => Promise<DiskUsage>) | undefined;
   readonly memory: MemoryGauge | undefined;
@@ -37,7 +39,8 @@ const MIN_FREE_INODES = 16;
  * Acts before the disk or the memory of a server runs out.
  *
  * 1. A leader whose disk is nearly full hands over to a healthy voter with at least twice as much room.
- * 2. While a server is near its memory limit, the leader refuses commands that add data. A follower could not refuse them.
+ * 2. While a server is near its memory limit, the leader refuses commands that add data. A follower could not refuse them. Read
+ *    replicas do not count, because the cluster does not depend on them.
  */
 export class ResourceMonitor implements ResourceGuard {
   readonly #nodeName: string;
@@ -77,13 +80,13 @@ export class ResourceMonitor implements ResourceGuard {
   }
 
   admit(command: Command): void {
-    const { store, metrics, others } = this.#deps;
+    const { store, metrics, others, isMember } = this.#deps;
     const usage = this.#memory?.usage;
     const who =
       usage?.level === 'full'
         ? `${this.#nodeName} (${describeMemory(usage)})`
-        : others().find(({ stats }) => stats?.isOutOfMemory === true)?.name;
-    if (who === undefined || !addsData(command, store.plainReader())) return;
+        : others().find(({ stats, role }) => stats?.isOutOfMemory === true && (role === 'voter' || stats.isReadReplica !== true))?.name;
+    if (who === undefined || !addsData(command, store.plainReader(), isMember)) return;
     metrics.incrCounter('server.memory.refused');
     throw new LictorError(
       'rate-limited',
