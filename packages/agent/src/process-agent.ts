@@ -212,11 +212,11 @@ async function startLocalAgent(
     onServersFound: (listener) => role.onServersFound(listener),
     version: API_VERSION,
     loadConfig: startup.loadConfig,
+    beforeReload: (next, tls) => role.reload(next, tls.internalRpc),
     onReload: (next) => {
       startup.inForce.config = next;
       options.logs.setLevel(next.log.level);
       deps.metrics.setFilter(next.telemetry.prefixFilter, next.telemetry.filterDefault);
-      role.reload(next, agent.tls.internalRpc);
       options.onReload(next);
     },
     onReloading: (ended) => options.service?.reloading(ended),

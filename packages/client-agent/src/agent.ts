@@ -51,6 +51,8 @@ export interface AgentDeps<Config = RuntimeConfig> {
   readonly loadConfig: () => Config;
   /** Is called when a reload begins, with a promise that settles when it ends. Default: none. */
   readonly onReloading?: (ended: Promise<void>) => void;
+  /** Is called as the last step of a reload that can fail. When it throws, the agent keeps its configuration. Default: none. */
+  readonly beforeReload?: (config: Config, tls: AgentTls) => void;
   /** Is called after a reload with the configuration in force, so that the caller can apply its own parts of it. Default: none. */
   readonly onReload?: (config: Config) => void | Promise<void>;
   /** The contents of the TLS files. When absent, they are read from the files of the configuration. */
@@ -200,6 +202,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     loadTls: (next) => loadAgentTls(next, clock.now()),
     apply: async (next, nextTls) => {
       const commit = planRegistrations(next);
+      deps.beforeReload?.(next, nextTls);
       if (!isDeepStrictEqual({ ...next.nodeMeta }, { ...running.nodeMeta })) state.isNodeInSync = false;
       running = next;
       tokens.reload(next.tokens);

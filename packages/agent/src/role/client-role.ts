@@ -43,10 +43,10 @@ export function createClientRole(config: RuntimeConfig, lan: GossipPool, { logge
       return Promise.resolve(calls.close());
     },
     reload: ({ limits }, material) => {
+      calls.reloadTls(material);
       clientTimeoutMs = limits.rpcClientTimeoutMs;
       limit.rate = limits.rpcRate;
       limit.burst = limits.rpcMaxBurst;
-      calls.reloadTls(material);
     },
     onServersFound: (listener) => servers.onArrival(listener),
     stats: () => clientStats(config, servers.all().length),
