@@ -105,6 +105,8 @@ export class LocalState {
     this.services.set(service.ID, { service, registered: service, token, source, isInSync: false, isDeleted: false });
     this.#liveServices.set(service.ID, service);
     for (const record of this.checksOf(service.ID)) {
+      // After a registration through the API, the agent shows the earlier tags in the checks that it kept, as Consul does.
+      if (source === 'api' && record.check.ServiceName === service.Service) continue;
       record.check = { ...record.check, ServiceName: service.Service, ServiceTags: service.Tags };
       record.isInSync = false;
       this.#liveChecks.set(record.check.CheckID, record.check);

@@ -54,10 +54,9 @@ class Model {
   }
 
   rows(): string[] {
-    const tagOf = (id: string): string => this.services.get(id)?.version ?? '';
     return [
-      ...[...this.services.keys()].map((id) => [id, tagOf(id)].join()),
-      ...[...this.checks.values()].map(({ id, version, status, serviceId }) => [id, version, status, serviceId, tagOf(serviceId)].join()),
+      ...[...this.services].map(([id, { version }]) => [id, version].join()),
+      ...[...this.checks.values()].map(({ id, version, status, serviceId }) => [id, version, status, serviceId].join()),
     ].sort();
   }
 }
@@ -65,7 +64,7 @@ class Model {
 function rowsOf({ agent }: TestAgent): string[] {
   return [
     ...[...agent.services.list().values()].map(({ ID, Tags }) => [ID, Tags].join()),
-    ...[...agent.checks.list().values()].map((row) => [row.CheckID, row.Notes, row.Status, row.ServiceID, row.ServiceTags].join()),
+    ...[...agent.checks.list().values()].map((row) => [row.CheckID, row.Notes, row.Status, row.ServiceID].join()),
   ].sort();
 }
 
@@ -132,6 +131,14 @@ describe('random edits, API calls, reloads and restarts', () => {
       await act(newService(pick(SERVICES)), newCheck(pick(CHECKS)));
       expect(rowsOf(test), `step ${step}: ${name}`).toEqual(model.rows());
     }
+  });
+});
+
+describe('a check with its own block', () => {
+  it('gets the new name and tags of its service', async () => {
+    const test = await start({ services: [serviceOf({ name: 'web' })], checks: [checkOf({ name: 'x', service_id: 'web', ttl: '1h' })] });
+    await reload(test, { services: [serviceOf({ id: 'web', name: 'shop', tags: ['v2'] })] });
+    expect(test.agent.checks.get('x')).toMatchObject({ ServiceName: 'shop', ServiceTags: ['v2'] });
   });
 });
 
