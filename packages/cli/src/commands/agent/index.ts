@@ -9,7 +9,7 @@ import { EXIT, printUsageError, type Subcommand } from '../../framework/command.
 import { parseFlags } from '../../framework/flags.ts';
 import { formatHelp } from '../../framework/help.ts';
 import { type Io, printError } from '../../framework/io.ts';
-import { removePidFile, writePidFile } from '../../framework/pid-file.ts';
+import { claimPidFile, removePidFile, writePidFile } from '../../framework/pid-file.ts';
 import { threadsFor } from '../../threads/threads.ts';
 import { autoReload } from './auto-reload.ts';
 import { awaitStop } from './await-stop.ts';
@@ -68,7 +68,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
   };
   const forgetHangup = io.onSignal(onHangup, ['SIGHUP']);
   try {
-    writePidFile(config.pidFile);
+    claimPidFile(config.pidFile);
     const watches = new ConfiguredWatches({ io, logger });
     // Only an agent with the setting loads the proxy's code.
     const nodeProxy = config.nodeProxy && new (await import('./node-proxy.ts')).AgentNodeProxy(io, logger.named('proxy'));
@@ -86,6 +86,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
       service: createServiceNotifier(io.env['NOTIFY_SOCKET'] ?? '', logger),
     });
     isStarting = false;
+    writePidFile(config.pidFile);
     io.onStarted?.();
     // V8 refuses cached code, also that of Node's own modules, once a flag has changed. So the flags come after the start.
     if (io.inheritsProcess) tuneGarbageCollector();

@@ -4,7 +4,7 @@ import { type Clock, type Logger, messageOf } from '@lictor/base';
 import { HandoverSockets } from '@lictor/proxy/internal';
 import { CommandFailure } from '../../../framework/command.ts';
 import type { Io } from '../../../framework/io.ts';
-import { removePidFile, writePidFile } from '../../../framework/pid-file.ts';
+import { claimPidFile, removePidFile, writePidFile } from '../../../framework/pid-file.ts';
 import { type ServingIds, SUCCESSOR_VARIABLE } from './messages.ts';
 import { Predecessor } from './predecessor.ts';
 import { Successor } from './successor.ts';
@@ -47,7 +47,7 @@ export class Handover {
     // The listener stays for good, because the signal would otherwise end a process that drains.
     io.onSignal(() => void this.#onSignal(), ['SIGUSR2']);
     try {
-      if (this.#predecessor === undefined) writePidFile(this.#settings.pidFile);
+      if (this.#predecessor === undefined) claimPidFile(this.#settings.pidFile);
     } catch (error) {
       throw new CommandFailure(`==> ${messageOf(error)}`);
     }
@@ -55,6 +55,7 @@ export class Handover {
 
   /** Begins to take part in handovers, once the proxy has started. Resolves when a successor has replaced this process. */
   untilReplaced(serving: ServingIds): Promise<void> {
+    if (this.#predecessor === undefined) writePidFile(this.#settings.pidFile);
     this.#serving = serving;
     void this.#predecessor?.report(serving, this.#clock);
     return this.#replaced.promise;
