@@ -29,6 +29,12 @@ describe('encrypted pools on real sockets', () => {
     await until(() => two.pool.member('n4')?.status === 'alive' && two.pool.member('n4')?.address === again.pool.self.address);
   });
 
+  it('join through the last of many addresses', async () => {
+    const [one, two] = [await pools.start('n1'), await pools.start('n2')];
+    const inventory = [...Array<string>(100).fill(two.pool.self.address), one.pool.self.address];
+    expect(await two.pool.join(inventory)).toEqual({ joined: 1, failures: [] });
+  });
+
   it('remove a failed member on request', async () => {
     const [one, two, three] = await pools.formed(3);
     const changes: (string | undefined)[] = [];

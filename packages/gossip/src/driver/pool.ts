@@ -1,4 +1,4 @@
-import { joinHostPort } from '@lictor/base';
+import { atMostAtATime, joinHostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import { Keyring } from '../keyring/keyring.ts';
 import { distance, INTERNAL_QUERY_PREFIX, type SerfEvent } from '../serf/index.ts';
@@ -26,7 +26,7 @@ export interface QueryOptions {
 }
 
 const DEFAULT_PORT = 8301;
-const MAX_JOIN_ADDRESSES = 64;
+const MAX_JOINS_AT_ONCE = 64;
 
 /** A member of a gossip pool. */
 export class GossipPool {
@@ -108,17 +108,17 @@ export class GossipPool {
   }
 
   /**
-   * Contacts all addresses (`ip` or `host`, with or without port) at once. One answer is enough to join the pool. This member's own address
-   * may be in the list and counts neither as joined nor as a failure.
-   * @throws GossipError `invalid` (no addresses, or too many), `stopped`
+   * Contacts all addresses (`ip` or `host`, with or without port), 64 at a time. One answer is enough to join the pool. This member's own
+   * address may be in the list and counts neither as joined nor as a failure.
+   * @throws GossipError `invalid` (no addresses), `stopped`
    */
   async join(addresses: readonly string[]): Promise<JoinResult> {
-    if (addresses.length === 0 || addresses.length > MAX_JOIN_ADDRESSES)
-      throw new GossipError('invalid', `1 to ${MAX_JOIN_ADDRESSES} addresses to join`);
+    if (addresses.length === 0) throw new GossipError('invalid', 'no addresses to join');
+    const inTurn = atMostAtATime(MAX_JOINS_AT_ONCE);
     const failures: { address: string; error: Error }[] = [];
     const counts = await Promise.all(
       addresses.map((address) =>
-        this.#joinOne(address).catch((error: unknown) => {
+        inTurn(() => this.#joinOne(address)).catch((error: unknown) => {
           failures.push({ address, error: GossipError.from(error) });
           return 0;
         }),
