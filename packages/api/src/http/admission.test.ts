@@ -58,6 +58,8 @@ describe('readers of a long answer that do not read', () => {
     for (const reader of others) reader.end(ask);
     await expect.poll(() => counts.delayed).toBe(others.length);
     expect(await (await api.request('/v1/kv/large/?recurse')).json()).toHaveLength(30);
+    const shorter = await api.request('/v1/kv/large/1?recurse', { headers: { 'X-Consul-Token': 'storm' } });
+    expect(await shorter.json()).toHaveLength(11);
 
     first.destroy();
     const next = await Promise.race(others.map(async (reader) => once(reader, 'readable').then(() => reader)));

@@ -12,6 +12,9 @@ const WRITES: FairQueueLimits = { ...WRITE_ADMISSION, initialBytes: MIB };
 
 /** An answer holds its memory until the client has read it, or has been idle for so long that its connection is closed. */
 const LONG_ANSWERS: FairQueueLimits = { ...WRITE_ADMISSION, sharedBytes: 48 * MIB, maxBytes: 96 * MIB, smallBytes: 0, holdMs: Infinity };
+/** Answers up to this size have a budget of their own, because one slow reader of a huge answer can hold the other budget for minutes. */
+const MEDIUM_ANSWER_BYTES = 8 * MIB;
+const MEDIUM_ANSWERS: FairQueueLimits = { ...LONG_ANSWERS, sharedBytes: 32 * MIB, maxBytes: 64 * MIB };
 
 /** The size that is assumed for a body in chunks. */
 const CHUNKED_BYTES = 128 * KIB;
@@ -23,11 +26,13 @@ const FIRST = /^\/v1\/(?:session\/renew\/|agent\/check\/(?:pass|warn|fail|update
 export class Admission {
   readonly #writes: FairQueue;
   readonly #longAnswers: FairQueue;
+  readonly #mediumAnswers: FairQueue;
   readonly #metrics: Metrics;
 
   constructor({ clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics }) {
     this.#writes = new FairQueue(WRITES, clock);
     this.#longAnswers = new FairQueue(LONG_ANSWERS, clock);
+    this.#mediumAnswers = new FairQueue(MEDIUM_ANSWERS, clock);
     this.#metrics = metrics;
   }
 
@@ -54,7 +59,8 @@ export class Admission {
    */
   async longAnswer(request: ApiRequest, body: LongBody): Promise<Permit | undefined> {
     if (body.hasBegun) return undefined;
-    const admitted = this.#admit(this.#longAnswers, 'long answers', request, body.estimatedBytes);
+    const queue = body.estimatedBytes > MEDIUM_ANSWER_BYTES ? this.#longAnswers : this.#mediumAnswers;
+    const admitted = this.#admit(queue, 'long answers', request, body.estimatedBytes);
     if (admitted instanceof Promise) body.dropBeginning();
     const permit = admitted instanceof Promise ? await admitted : admitted;
     if (request.message.socket.destroyed) permit.release();
