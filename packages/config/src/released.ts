@@ -19,7 +19,7 @@ type LaterField = 'usesHostNodeId' | 'enableRemoteExec' | 'cacheFetchRate';
 
 /** The agent's frozen configuration. docs/reference/config.md lists the options by their names in files. */
 export interface RuntimeConfig extends Omit<BuiltConfig, LaterField | 'serverSettings'>, Partial<Pick<BuiltConfig, LaterField>> {
-  readonly http: BuiltConfig['http'] & { readonly allowsUnprintablePaths?: boolean };
+  readonly http: BuiltConfig['http'] & { readonly allowsUnprintablePaths?: boolean; readonly allowedHosts?: readonly string[] };
   readonly connect: BuiltConfig['connect'] & { readonly caCredentialDirs?: readonly string[] };
   readonly telemetry: BuiltConfig['telemetry'] & { readonly hasHostMetrics?: boolean };
   readonly serverSettings: ServerSettings;

@@ -20,6 +20,7 @@ import { APPLIED_INDEX_HEADER } from './request/read-options.ts';
 import { isPrintablePath, parseQueryString, parseTarget, type RequestTarget } from './request/target.ts';
 import { ResponseScheduler } from './response-scheduler.ts';
 import { accessCheck, requireThroughout, watchAccess, withPermissions } from './routing/authorize.ts';
+import { isHostAllowed } from './routing/browser-guards.ts';
 import { denialReply, isAclDenial } from './routing/denial-reply.ts';
 import type { Route } from './routing/route.ts';
 import { type Endpoint, isCleanPath, KV_PATH, Router } from './routing/router.ts';
@@ -99,6 +100,7 @@ export class Dispatcher {
     const startedMs = this.#deps.clock.monotonic();
     const settings = this.#currentSettings();
     if (settings.hasOwnDate && !(responder instanceof NodeResponder)) return false;
+    if (!isHostAllowed(message, settings.config.http.allowedHosts)) return false;
     const cached = method === 'GET' ? this.#cache.find(message) : undefined;
     if (cached !== undefined) {
       responder.send(cached.answer, this.#blocking.isStopping);
@@ -132,6 +134,8 @@ export class Dispatcher {
     const target = parseTarget(message.url ?? '');
     if (target === undefined) {
       response.writeHead(400, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8', 'Connection', 'close']).end('400 Bad Request');
+    } else if (!isHostAllowed(message, this.#deps.config().http.allowedHosts)) {
+      response.writeHead(403, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8']).end('Host is not in http_config.allowed_hosts');
     } else if (this.#isAllowed(target)) {
       serveNonApi(message, response, target, this.#currentSettings(), this.#nonApi);
     } else {

@@ -83,6 +83,40 @@ describe('authorisation inside the matched route (middie CVE-2026-22031, express
   });
 });
 
+describe('http_config.allowed_hosts', () => {
+  it('refuses other names on every path, also after the answer was cached', async () => {
+    await api.close();
+    api = await startTestApi({}, { http: { ...createTestConfig().http, allowedHosts: ['localhost', '*.Corp.test'] } });
+    const allowed = ['LocalHost.:8500', 'ui.corp.test', '10.0.0.1:8500', '[::1]:8500'];
+    const refused = ['site.test', 'localhost.site.test', 'notcorp.test:8500'];
+    for (const path of ['/v1/kv/a', '/other']) {
+      const requests = [...allowed, ...refused].map((host) => `GET ${path} HTTP/1.1\r\nHost: ${host}\r\n`);
+      const answers = await sendRaw(api.port, `${requests.join('\r\n')}Connection: close\r\n\r\n`);
+      expect(statusesOf(answers)).toEqual([...allowed.map(() => 404), ...refused.map(() => 403)]);
+    }
+  });
+});
+
+describe('a POST with an Origin', () => {
+  it.each([
+    ['http://site.test', {}, true],
+    ['null', {}, true],
+    ['http://127.0.0.1:1', { 'Sec-Fetch-Site': 'same-site' }, true],
+    ['http://site.test', { 'Content-Type': 'text/plain; application/json' }, true],
+    ['own', {}, false],
+    ['http://allowed.test', { 'Sec-Fetch-Site': 'cross-site' }, false],
+    ['http://reverse-proxy.test', { 'Content-Type': 'application/json' }, false],
+  ])('of %s with %j is refused: %s', async (origin, others, isRefused) => {
+    await api.close();
+    const responseHeaders = { 'Access-Control-Allow-Origin': 'http://allowed.test' };
+    api = await startTestApi({}, { http: { ...createTestConfig().http, responseHeaders } });
+    const headers = { ...others, Origin: origin === 'own' ? api.baseUrl : origin };
+    const body = '{"SourceName":"*","DestinationName":"*","Action":"allow"}';
+    const { status } = await api.request('/v1/connect/intentions', { method: 'POST', headers, body });
+    expect([status === 403, api.server.calls.length === 0]).toEqual([isRefused, isRefused]);
+  });
+});
+
 describe('cross-site writes', () => {
   const post = (site: string): Promise<string> => {
     const body = '{"SourceName":"*","DestinationName":"*","Action":"allow"}';

@@ -37,7 +37,7 @@ export function createHttpSettings(config: RuntimeConfig, logger: Logger): HttpS
     baseHeaders: [...userHeaders, 'Vary', 'Accept-Encoding', ...NOSNIFF, ...policy, ...translation],
     hasOwnDate: userHeaders.some((text) => text.toLowerCase() === 'date'),
     writeAccess: createWriteAccess(config.http.allowWriteFrom),
-    allowsOrigins: userHeaders.some((text) => text.toLowerCase() === 'access-control-allow-origin'),
+    allowedOrigin: Object.entries(config.http.responseHeaders).find(([name]) => /^access-control-allow-origin$/i.test(name))?.[1],
   };
 }
 

@@ -140,4 +140,10 @@ export const listenerOptions = [
   }),
   option('rpc.enable_streaming', 'bool', 'Enable the streaming backend on servers.', sharesQueries),
   option('use_streaming_backend', 'bool', 'Use the streaming backend on clients.', sharesQueries),
+  option(
+    'http_config.allowed_hosts',
+    'strings',
+    'Serve plain HTTP only under IP addresses and these host names, such as `localhost` or `*.example.com`. Default: under all names.',
+    { field: 'http.allowedHosts' },
+  ),
 ] as const;

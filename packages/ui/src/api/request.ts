@@ -29,7 +29,9 @@ export function inDatacenter(target: string): string {
 
 /** Sends every request of the UI. Redirects are refused, because the token would follow them. @throws HttpError */
 export async function fetchAgent(url: string, init: RequestInit = {}, secret = token.peek()): Promise<Response> {
-  const headers = secret === '' ? {} : { 'X-Consul-Token': secret };
+  // No other site can send this content type, so the agent accepts it also behind a reverse proxy that rewrites Host.
+  const type = init.method === 'POST' && { 'Content-Type': 'application/json' };
+  const headers = { ...type, ...(secret !== '' && { 'X-Consul-Token': secret }) };
   const response = await fetch(url, { ...init, headers, redirect: 'error', cache: 'no-store' });
   if (!response.ok) throw new HttpError(response.status, await response.text());
   return response;

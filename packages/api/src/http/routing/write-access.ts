@@ -3,6 +3,7 @@ import { LictorError } from '@lictor/protocol/internal';
 import { badRequest } from '../errors.ts';
 import type { RequestMessage } from '../exchange.ts';
 import type { ApiRequest } from '../request/api-request.ts';
+import { isForgedByPage } from './browser-guards.ts';
 import { KV_PATH } from './router.ts';
 
 /** `http_config.allow_write_http_from`: the clients that may use methods that write. With an empty list every client may. */
@@ -49,19 +50,15 @@ export function isSafeMethod(method: string | undefined): boolean {
 /** The rules for writes, which `HttpSettings` contains. */
 export interface WriteRules {
   readonly writeAccess: WriteAccess;
-  /** True when the operator allows other origins by CORS headers. */
-  readonly allowsOrigins: boolean;
+  /** The other origin that the operator allows by a CORS header, or `*`. */
+  readonly allowedOrigin: string | undefined;
 }
 
-/**
- * Returns the reason to refuse a write from an address or an origin that may not write. A page of another site can make a browser send a
- * simple POST here (CSRF); only browsers send `Sec-Fetch-Site`.
- */
+/** Returns the reason to refuse a write from an address or an origin that may not write. */
 export function foreignWriteError(message: RequestMessage, rules: WriteRules): LictorError | undefined {
   if (isSafeMethod(message.method)) return undefined;
   if (!rules.writeAccess.allows(message.socket.remoteAddress)) return new LictorError('permission-denied', 'Access is restricted');
-  const isForgedByPage = message.headers['sec-fetch-site'] === 'cross-site' && !rules.allowsOrigins;
-  return isForgedByPage ? new LictorError('permission-denied', 'Cross-site writes are refused') : undefined;
+  return isForgedByPage(message, rules.allowedOrigin) ? new LictorError('permission-denied', 'Cross-site writes are refused') : undefined;
 }
 
 /**

@@ -29,6 +29,8 @@ encrypt    = { file = "gossip.key" }
 
 # Plain HTTP and DNS serve only the programs of this machine.
 client_addr = "127.0.0.1"
+# A web page cannot reach plain HTTP under a name of its own. IP addresses are always allowed.
+http_config { allowed_hosts = ["localhost"] }
 
 # Requests are denied unless their token allows them, and calls between services unless an intention does.
 acl {
