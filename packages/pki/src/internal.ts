@@ -21,6 +21,7 @@ export { SECRET_LOGIN_PARAMS } from './provider/vault/auth-method.ts';
 export { parseVaultCaConfig, VAULT_PROVIDER } from './provider/vault/config.ts';
 export type { SignedStsRequest } from './provider/vault/ports.ts';
 export * from './spiffe/spiffe.ts';
+export { asTrustAnchors } from './tls/trust-anchors.ts';
 export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';
 export { TrustBundle } from './verify/trust-bundle.ts';
 export { verifyPeer } from './verify/verify-peer.ts';

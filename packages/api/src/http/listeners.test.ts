@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { MemoryLogger } from '@lictor/base/testing';
 import { createTestConfig } from '@lictor/config/internal/testing';
+import { buildCrossSigned } from '@lictor/pki/internal';
 import { createTestCa } from '@lictor/pki/testing';
 import type { ServerRpc } from '@lictor/protocol/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -74,6 +76,26 @@ describe('listeners', () => {
 });
 
 describe('HTTPS', () => {
+  it('trusts an intermediate CA without its root, and logs why it refuses the clients of another CA', async () => {
+    const nowMs = Date.now() - 60_000;
+    const [team, company] = [await createTestCa({ nowMs }), await createTestCa({ nowMs, clusterId: crypto.randomUUID() })];
+    const ours = await team.issue(team.serviceId('agent'), { dnsNames: ['localhost'] });
+    const other = await company.issue(company.serviceId('agent'));
+    const validity = { serial: 1, notBeforeMs: nowMs, notAfterMs: nowMs + 3_600_000 };
+    const paths = { caFile: join(folder, 'ca.pem'), certFile: join(folder, 'cert.pem'), keyFile: join(folder, 'key.pem') };
+    writeFileSync(paths.caFile, buildCrossSigned({ ...validity, root: team.signer.certificate, signer: company.signer }));
+    writeFileSync(paths.certFile, ours.certPem);
+    writeFileSync(paths.keyFile, ours.keyPem, { mode: 0o600 });
+    const logger = new MemoryLogger();
+    const http = { ...createTestConfig().http, ...paths, verifyIncoming: true };
+    running = await startTestApi({ logger }, { http, httpsListen: [{ host: '127.0.0.1', port: 0 }] });
+    const port = running.api.addresses.find(({ scheme }) => scheme === 'https')?.port ?? 0;
+    expect(await statusOverTls({ port, ca: team.rootPem, cert: ours.certPem, key: ours.keyPem })).toBe(404);
+    expect(await statusOverTls({ port, ca: team.rootPem, cert: other.certPem, key: other.keyPem })).toBe('refused');
+    const fields = { error: expect.stringContaining('failed to verify the client certificate'), from: '127.0.0.1' };
+    await expect.poll(() => logger.lines.at(-1)).toMatchObject({ message: 'TLS handshake failed', fields });
+  });
+
   it('serves clients that trust its CA, and with verify_incoming only those that have a certificate of it', async () => {
     const nowMs = Date.now();
     const ca = await createTestCa({ nowMs: nowMs - 60_000 });

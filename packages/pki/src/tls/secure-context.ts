@@ -1,6 +1,7 @@
 import { constants } from 'node:crypto';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { messageOf } from '@lictor/base';
+import { asTrustAnchors } from './trust-anchors.ts';
 import type { TlsMaterial, TlsParameters } from './types.ts';
 
 /**
@@ -12,7 +13,8 @@ export function secureContextOptions(
   { caPems, certPem, keyPem }: TlsMaterial,
 ): SecureContextOptions {
   return {
-    ca: [...caPems],
+    // Only a context with a certificate can serve. The others skip the conversion, because they often have all public CAs.
+    ca: certPem === '' ? [...caPems] : caPems.map(asTrustAnchors),
     allowPartialTrustChain: true,
     ...(certPem === '' ? {} : { cert: certPem, key: keyPem.reveal() }),
     minVersion,

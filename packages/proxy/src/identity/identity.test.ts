@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:tls';
 import { systemClock } from '@lictor/base/system';
 import { FakeClock } from '@lictor/base/testing';
+import { buildCrossSigned, parseCertificate } from '@lictor/pki/internal';
+import { createTestCa } from '@lictor/pki/testing';
 import type { IssuedCert } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -208,3 +210,15 @@ function socatListener(): NonNullable<Parameters<Harness['sidecar']>[1]['publicL
     maxConnections: 100,
   };
 }
+
+it("sidecars trust a root that is an intermediate of a company's CA", async () => {
+  const { authority } = harness;
+  const nowMs = Date.now() - HOUR_MS;
+  const { signer } = await createTestCa({ nowMs, clusterId: crypto.randomUUID() });
+  const validity = { serial: 1, notBeforeMs: nowMs, notAfterMs: nowMs + 2 * HOUR_MS };
+  const RootCert = buildCrossSigned({ ...validity, signer, root: parseCertificate(authority.rootPem) });
+  harness.publishRoots({ ...authority, root: { ...authority.root, RootCert } });
+  await harness.destination('db', await harness.echo());
+  const web = await harness.source('web', 'db');
+  expect((await new TestClient(web.upstreamPort).send('a').finish().closed()).text).toBe('a');
+});

@@ -1,7 +1,7 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import { TrustBundle } from '@lictor/pki/internal';
+import { asTrustAnchors, TrustBundle } from '@lictor/pki/internal';
 import type { CaRoots, ConfigEntry, IssuedCert } from '@lictor/protocol/internal';
 import { type MeshTls, parseMeshTls } from './mesh-tls.ts';
 import { NO_PEER_TRUST, type PeerTrust } from './peer-trust.ts';
@@ -90,7 +90,7 @@ function createCredentials(roots: CaRoots, leaf: IssuedCert, mesh: MeshTls, peer
   const common: SecureContextOptions = {
     cert: leaf.CertPEM,
     key: leaf.PrivateKeyPEM ?? '',
-    ca: rootPems,
+    ca: rootPems.map(asTrustAnchors),
     honorCipherOrder: true,
     secureOptions: SECURE_OPTIONS,
   };

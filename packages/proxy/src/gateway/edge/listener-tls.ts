@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import { messageOf } from '@lictor/base';
 import { createHostTable, type Warn } from '@lictor/mesh/internal';
+import { asTrustAnchors } from '@lictor/pki/internal';
 import type { EdgeCertificate, EdgeListener, IssuedCert } from '@lictor/protocol/internal';
 import { parseTlsSettings } from '@lictor/traffic/internal';
 
@@ -77,7 +78,7 @@ export class ListenerTls {
     const options = {
       ...parseTlsSettings(TLS).options,
       ALPNProtocols: ALPN[Protocol],
-      ...(ClientCA && { ...CLIENT_CERTIFICATES, ca: ClientCA }),
+      ...(ClientCA && { ...CLIENT_CERTIFICATES, ca: asTrustAnchors(ClientCA) }),
     };
     const usable = Certificates.flatMap((certificate) => {
       const pair = this.#pairOf(certificate, deps, former);
