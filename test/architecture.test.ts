@@ -281,6 +281,11 @@ describe('files', () => {
     expect([...new Set(users.map(({ path }) => dirname(path)))]).toEqual(['packages/base/src/system/node-internals']);
   });
 
+  it('resolve host names in one file only, because a lookup of Node can wait behind all others', () => {
+    const users = production.filter(({ text }) => /\blookup\b[^;]* from 'node:dns/.test(text));
+    expect(users.map(({ path }) => path)).toEqual(['packages/base/src/system/network/find-addresses.ts']);
+  });
+
   it('keep time, randomness and I/O out of the cores', () => {
     expect(CORES.filter((core) => !production.some((file) => file.path.startsWith(`${core}/`)))).toEqual([]);
     const wrong = production

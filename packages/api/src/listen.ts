@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { chmodSync, chownSync, readFileSync, rmSync, statSync } from 'node:fs';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { joinHostPort, type Logger, messageOf } from '@lictor/base';
-import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import { acceptInBatches, startListening, takesReservedDescriptor } from '@lictor/base/system';
 import type { ListenAddress } from '@lictor/config/internal';
 import { LictorError } from '@lictor/protocol/internal';
 
@@ -14,7 +14,7 @@ export async function listenOn(server: Server, address: ListenAddress, logger: L
   if ('socketPath' in address) removeStaleSocket(address.socketPath);
   server.on('connection', (socket: Socket) => takesReservedDescriptor(socket) && socket.destroy());
   acceptInBatches(server);
-  server.listen('socketPath' in address ? { path: address.socketPath } : listenTarget(address), LISTEN_BACKLOG);
+  startListening(server, 'socketPath' in address ? { path: address.socketPath } : address);
   await once(server, 'listening').catch((error: NodeJS.ErrnoException) => Promise.reject(listenError(error, address)));
   server.on('error', () => undefined);
   if ('host' in address) return { host: address.host, port: (server.address() as AddressInfo).port };

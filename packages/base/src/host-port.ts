@@ -28,3 +28,8 @@ export function parseHostPort(text: string): HostPort | undefined {
 export function parseHostPortOr(text: string, defaultPort: number): HostPort {
   return parseHostPort(text) ?? { host: text.replace(/^\[|\]$/g, ''), port: defaultPort };
 }
+
+/** Converts a mapped address such as `::ffff:10.0.0.1`, by which an IPv6 socket names an IPv4 peer. Other text stays as it is. */
+export function plainIp(ip: string): string {
+  return ip.replace(/^::ffff:(?=\d+\.)/i, '');
+}

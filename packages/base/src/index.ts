@@ -6,7 +6,7 @@ export { atMostAtATime, coalesce, type InTurn, oneAtATime, shareCalls } from './
 export { FairQueue, type FairQueueLimits, type Permit } from './fair-queue.ts';
 export { HASH_RANGE, hashText, rehash } from './hash.ts';
 export { hideInText, hideUrlPassword } from './hide-in-text.ts';
-export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, splitHostPort } from './host-port.ts';
+export { type HostPort, joinHostPort, parseHostPort, parseHostPortOr, plainIp, splitHostPort } from './host-port.ts';
 export { lazyPromise, lazyValue, memoised, SharedResults, WeakValueMap } from './memoised.ts';
 export * from './ports/clock.ts';
 export * from './ports/logger.ts';

@@ -1,10 +1,15 @@
-import type { Socket as UdpSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Clock, Logger } from '@lictor/base';
-import { LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import {
+  type DatagramOptions,
+  type DatagramPeer,
+  type DatagramSocket,
+  openReplySocket,
+  startListening,
+  takesReservedDescriptor,
+} from '@lictor/base/system';
 import type { DnsHandler } from './handler.ts';
 import { withLengthPrefix } from './recursor.ts';
-import { MAX_PENDING, openUdp, type UdpAddress, type UdpPeer } from './udp.ts';
 
 export interface DnsServerDeps {
   /** Answers each message, usually from `createDnsHandler`. */
@@ -14,6 +19,8 @@ export interface DnsServerDeps {
   readonly logger: Logger;
 }
 
+/** The most questions that one thread answers at a time. Further ones are dropped, as by a full socket buffer. */
+export const MAX_PENDING = 4096;
 const MAX_TCP_CONNECTIONS = 512;
 /** The time after which an idle TCP connection is closed. */
 const TCP_IDLE_MS = 8000;
@@ -21,13 +28,13 @@ const TCP_IDLE_MS = 8000;
 /** Serves DNS over UDP and TCP on the same address and port. */
 export class DnsListener {
   readonly #deps: DnsServerDeps;
-  readonly #listen: UdpAddress;
+  readonly #listen: DatagramOptions;
   readonly #connections = new Set<Socket>();
-  #udp: UdpSocket | undefined;
+  #udp: DatagramSocket | undefined;
   #tcp: Server | undefined;
   #pending = 0;
 
-  constructor(listen: UdpAddress, deps: DnsServerDeps) {
+  constructor(listen: DatagramOptions, deps: DnsServerDeps) {
     this.#listen = listen;
     this.#deps = deps;
   }
@@ -42,7 +49,7 @@ export class DnsListener {
   async start(): Promise<void> {
     this.#tcp = await this.#startTcp();
     try {
-      this.#udp = await openUdp(
+      this.#udp = await openReplySocket(
         { ...this.#listen, port: this.port },
         {
           onMessage: (message, peer) => this.answerDatagram(message, peer),
@@ -60,15 +67,12 @@ export class DnsListener {
     const { udp, tcp } = { udp: this.#udp, tcp: this.#tcp };
     this.#udp = undefined;
     this.#tcp = undefined;
-    await Promise.all([
-      udp === undefined ? undefined : new Promise<void>((closed) => udp.close(() => closed())),
-      tcp === undefined ? undefined : new Promise<void>((closed) => tcp.close(() => closed())),
-    ]);
+    await Promise.all([udp?.close(), tcp === undefined ? undefined : new Promise<void>((closed) => tcp.close(() => closed()))]);
   }
 
   /** Answers a datagram that has arrived at this address, also at the socket of another thread. */
-  answerDatagram(message: Buffer, peer: UdpPeer): void {
-    void this.#answer(message, 'udp', peer.address, (reply) => this.#udp?.send(reply, peer.port, peer.address));
+  answerDatagram(message: Buffer, peer: DatagramPeer): void {
+    void this.#answer(message, 'udp', peer.address, (reply) => this.#udp?.send(reply, peer));
   }
 
   #startTcp(): Promise<Server> {
@@ -78,7 +82,7 @@ export class DnsListener {
       );
       server.maxConnections = MAX_TCP_CONNECTIONS;
       server.once('error', reject);
-      server.listen(listenTarget(this.#listen), LISTEN_BACKLOG, () => {
+      startListening(server, this.#listen).once('listening', () => {
         server.off('error', reject);
         server.on('error', (error) => this.#deps.logger.error('dns: tcp listener error', { error: error.message }));
         resolve(server);

@@ -5,15 +5,22 @@ import { withoutWarnings } from './without-warnings.ts';
 export interface Libc {
   /** @returns the file descriptor */
   socket(domain: number, type: number): number;
+  bind(socket: number, address: Buffer): void;
   connect(socket: number, address: Buffer): void;
   /** @returns the number of bytes that were sent */
   send(socket: number, bytes: Uint8Array, flags: number): number;
   /** Fills `value` with an option of the socket. */
   getsockopt(socket: number, level: number, option: number, value: Buffer): void;
+  setsockopt(socket: number, level: number, option: number, value: number): void;
+  /** These two return -1 instead of throwing, because every batch of datagrams ends with EAGAIN. */
+  recvmsg(socket: number, header: ArrayBufferView): number;
+  sendmsg(socket: number, header: ArrayBufferView): number;
   close(socket: number): void;
+  /** Returns the address of memory for a C structure. The caller keeps the memory alive. */
+  pointerTo(memory: ArrayBufferView): bigint;
 }
 
-const SOCK_CLOEXEC = 0x80000;
+export const SOCK_CLOEXEC = 0x80000;
 const POSIX_FADV_DONTNEED = 4;
 
 type ForeignFunction = (...args: readonly unknown[]) => number | bigint;
@@ -22,6 +29,7 @@ type Signature = { readonly arguments: readonly string[]; readonly return: strin
 /** The part of https://nodejs.org/api/ffi.html that is used here. The oldest supported Node has no types for it. */
 interface Ffi {
   dlopen<Name extends string>(path: null, signatures: Record<Name, Signature>): { readonly functions: Record<Name, ForeignFunction> };
+  getRawPointer(memory: ArrayBufferView): bigint;
   getInt32(pointer: number | bigint): number;
 }
 
@@ -35,9 +43,13 @@ export function loadLibc(subject: string): Libc {
   const ffi = loadFfi(subject);
   const { functions } = ffi.dlopen(null, {
     socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
+    bind: { arguments: ['i32', 'buffer', 'u32'], return: 'i32' },
     connect: { arguments: ['i32', 'buffer', 'u32'], return: 'i32' },
     send: { arguments: ['i32', 'buffer', 'u64', 'i32'], return: 'i64' },
     getsockopt: { arguments: ['i32', 'i32', 'i32', 'buffer', 'buffer'], return: 'i32' },
+    setsockopt: { arguments: ['i32', 'i32', 'i32', 'buffer', 'u32'], return: 'i32' },
+    recvmsg: { arguments: ['i32', 'buffer', 'i32'], return: 'i64' },
+    sendmsg: { arguments: ['i32', 'buffer', 'i32'], return: 'i64' },
     close: { arguments: ['i32'], return: 'i32' },
     __errno_location: { arguments: [], return: 'pointer' },
   });
@@ -53,13 +65,19 @@ export function loadLibc(subject: string): Libc {
   };
   return {
     socket: (domain, type) => checked('socket', functions.socket(domain, type, 0)),
+    bind: (socket, address) => void checked('bind', functions.bind(socket, address, address.length)),
     connect: (socket, address) => void checked('connect', functions.connect(socket, address, address.length)),
     send: (socket, bytes, flags) => checked('send', functions.send(socket, bytes, BigInt(bytes.length), flags)),
     getsockopt: (socket, level, option, value) => {
       length[0] = value.length;
       checked('getsockopt', functions.getsockopt(socket, level, option, value, length));
     },
+    setsockopt: (socket, level, option, value) =>
+      void checked('setsockopt', functions.setsockopt(socket, level, option, Int32Array.of(value), 4)),
+    recvmsg: (socket, header) => Number(functions.recvmsg(socket, header, 0)),
+    sendmsg: (socket, header) => Number(functions.sendmsg(socket, header, 0)),
     close: (socket) => void functions.close(socket),
+    pointerTo: (memory) => ffi.getRawPointer(memory),
   };
 }
 

@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream';
 import type { TlsOptions } from 'node:tls';
 import type { HostPort } from '../host-port.ts';
 import { messageOf } from '../unknown.ts';
+import { startListening } from './network/listen.ts';
 
 export interface PageRequest {
   readonly path: string;
@@ -53,7 +54,7 @@ export async function servePages(address: HostPort, pages: ReadonlyMap<string, P
     return page === undefined ? [404, 'not found\n'] : [200, await page(signal)];
   };
   const server = createPageServer(handler, { maxConnections: 1024, tls });
-  await once(server.listen(address.port, address.host), 'listening');
+  await once(startListening(server, address), 'listening');
   // A later error is a failed accept, which the client notices.
   server.on('error', () => undefined);
   return () => server.close().closeAllConnections();

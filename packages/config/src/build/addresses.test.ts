@@ -24,6 +24,7 @@ describe('an agent that is bound to every address', () => {
     ['169.254.7.7/16', '169.254.7.7'],
     ['192.0.0.8/24', '192.0.0.8'],
     ['192.0.2.2/24', '192.0.2.2'],
+    ['fd00::7/64', 'fd00::7'],
   ])('advertises its only private address, %s', (cidr, expected) => {
     expect(load('', [LOOPBACK, address(cidr)]).advertiseAddress).toBe(expected);
   });

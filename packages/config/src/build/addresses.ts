@@ -1,9 +1,9 @@
-import { isIPv4 } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { InputError } from '@lictor/protocol/internal';
 import type { ListenAddress } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
 import type { RuntimeConfig } from '../runtime-config.ts';
-import { type InterfaceAddress, privateIpv4Of, publicIpv6Of } from '../sockaddr/index.ts';
+import { type InterfaceAddress, ipv6OnlyAddressesOf, privateIpv4Of, publicIpv6Of } from '../sockaddr/index.ts';
 import type { RawReader } from '../source/index.ts';
 import type { AddressExpander } from './expand.ts';
 import { invalidOption } from './rules.ts';
@@ -22,7 +22,10 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
     throw invalidOption('client_addr', 'cannot be a unix socket: addresses.http can');
   const listen = (key: KeyOf<'string'>, port: number): ListenAddress[] => {
     const own = expand(key);
-    return (own.length > 0 ? own : clientAddresses).flatMap((address) => listenAddress(raw, address, port));
+    const addresses = own.length > 0 ? own : clientAddresses;
+    // 0.0.0.0 takes IPv6 too while the port is free there, so it is bound after the IPv6 addresses that are listed with it.
+    const ordered = addresses.some(isIPv6) ? addresses.toSorted((a, b) => Number(a === '0.0.0.0') - Number(b === '0.0.0.0')) : addresses;
+    return ordered.flatMap((address) => listenAddress(raw, address, port));
   };
   const dns = listen('addresses.dns', ports.dns);
   return {
@@ -119,13 +122,11 @@ function addFamilies(tagged: Record<string, string>, tag: 'lan' | 'wan', address
 }
 
 /**
- * The address that an agent advertises when it is bound to every address: its only private IPv4 or public IPv6 address. It refuses to
- * choose one of several.
+ * The address that an agent advertises when it is bound to every address: its only private address, or with `::` its only public IPv6
+ * address. It refuses to choose one of several.
  */
 function detectAddress(bound: string, expander: AddressExpander): string {
-  const interfaces: readonly InterfaceAddress[] = expander.interfaces();
-  const [kind, found] =
-    bound === '0.0.0.0' ? (['private IPv4', privateIpv4Of(interfaces)] as const) : (['public IPv6', publicIpv6Of(interfaces)] as const);
+  const [kind, found] = candidatesOf(bound, expander.interfaces());
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
   return expander.reportMachineProblem(
@@ -135,6 +136,12 @@ function detectAddress(bound: string, expander: AddressExpander): string {
         : `Multiple ${kind} addresses found. Please configure one with 'bind' and/or 'advertise'.`,
     ),
   );
+}
+
+function candidatesOf(bound: string, interfaces: readonly InterfaceAddress[]): readonly [kind: string, addresses: readonly string[]] {
+  if (bound !== '0.0.0.0') return ['public IPv6', publicIpv6Of(interfaces)];
+  const ipv6 = ipv6OnlyAddressesOf(interfaces);
+  return ipv6.length > 0 ? ['private IPv6', ipv6] : ['private IPv4', privateIpv4Of(interfaces)];
 }
 
 function listenAddress(raw: RawReader, address: string, port: number): ListenAddress[] {

@@ -1,3 +1,3 @@
-export { type InterfaceAddress, type ListInterfaces, privateIpv4Of, publicIpv6Of } from './interfaces.ts';
+export { type InterfaceAddress, type ListInterfaces, ipv6OnlyAddressesOf, privateIpv4Of, publicIpv6Of } from './interfaces.ts';
 export { isLoopbackAddress } from './filters.ts';
 export { expandTemplate, NoDefaultRouteError } from './functions.ts';

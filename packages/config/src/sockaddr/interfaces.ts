@@ -27,6 +27,7 @@ const PRIVATE_IPV4 = networksOf(
 );
 /** The IPv6 networks that are not public (RFC 4291, 4193, 3879 and 3849). */
 const PRIVATE_IPV6 = networksOf('::1/128 fe80::/10 fc00::/7 fec0::/10 2001:db8::/32');
+const UNIQUE_LOCAL_IPV6 = networksOf('fc00::/7');
 
 /**
  * The addresses that an agent bound to every address can advertise: private IPv4 addresses, and loopback addresses only when the machine
@@ -43,6 +44,13 @@ export function publicIpv6Of(interfaces: readonly InterfaceAddress[]): readonly 
   return interfaces
     .filter(({ address, isIpv4, isIdle = false }) => !isIpv4 && !isIdle && !isIn(PRIVATE_IPV6, address))
     .map(({ address }) => address);
+}
+
+/** The addresses that an agent can advertise on a machine without IPv4: its unique local IPv6 addresses, which are private. */
+export function ipv6OnlyAddressesOf(interfaces: readonly InterfaceAddress[]): readonly string[] {
+  const external = interfaces.filter(({ isLoopback, isIdle = false }) => !isLoopback && !isIdle);
+  if (external.some(({ isIpv4 }) => isIpv4)) return [];
+  return external.map(({ address }) => address).filter((address) => isIn(UNIQUE_LOCAL_IPV6, address));
 }
 
 function isIn(networks: ReturnType<typeof networksOf>, address: string): boolean {

@@ -1,5 +1,5 @@
 import { BlockList, isIP, isIPv4, isIPv6 } from 'node:net';
-import type { HostPort } from '@lictor/base';
+import { type HostPort, plainIp } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
 
@@ -15,11 +15,6 @@ export function parseAddress(text: string, defaultPort: number): HostPort {
   const port = match?.[3] === undefined ? defaultPort : Number(match[3]);
   if (host === undefined || port > 65_535 || port < 1) throw new GossipError('invalid', `invalid address: ${text}`);
   return { host, port };
-}
-
-/** Converts an IPv4 address that a dual-stack socket reports in IPv6 form. */
-export function plainIp(ip: string): string {
-  return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(ip)?.[1] ?? ip;
 }
 
 /** The networks from which messages are accepted; undefined accepts all. */

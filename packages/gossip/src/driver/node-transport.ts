@@ -1,12 +1,11 @@
-import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { once, setMaxListeners } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
 import { joinHostPort, messageOf } from '@lictor/base';
-import { LISTEN_BACKLOG, listenTarget, resolveHost } from '@lictor/base/system';
+import { type DatagramSocket, openDatagrams, preferIpv4, resolveHost, startListening } from '@lictor/base/system';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
 import { MAX_STREAM_BYTES } from '../wire/index.ts';
-import { parseAddress, plainIp } from './address.ts';
+import { parseAddress } from './address.ts';
 import type { Transport, TransportHandlers } from './ports.ts';
 import { dial, IncomingStreams } from './streams.ts';
 
@@ -69,9 +68,10 @@ export class NodeTransport implements Transport {
 
   send(to: Address, packet: Uint8Array): void {
     const { host, port } = parseAddress(to, 1);
-    this.#udp?.send(packet, port, host, (error) => {
-      if (error !== null) this.#handlers?.onTrouble('send-failed', to);
-    });
+    const onFailed = (): void => this.#handlers?.onTrouble('send-failed', to);
+    const sendTo = (address: string): void => this.#udp?.send(packet, { address, port }, onFailed);
+    if (isIP(host) !== 0) sendTo(host);
+    else resolveHost(host).then(preferIpv4).then(sendTo).catch(onFailed);
   }
 
   exchange(to: Address, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
@@ -105,7 +105,7 @@ export class NodeTransport implements Transport {
     this.#streams = streams;
     const tcp = createServer({ noDelay: true }, (socket) => streams.accept(socket));
     this.#tcp = tcp;
-    await once(tcp.listen(listenTarget({ host, port }), LISTEN_BACKLOG), 'listening');
+    await once(startListening(tcp, { host, port }), 'listening');
     const address = tcp.address();
     if (address === null || typeof address === 'string') throw new GossipError('unreachable', 'no port');
     // After the start, an error means a failed accept, which the client also notices.
@@ -116,15 +116,16 @@ export class NodeTransport implements Transport {
 
   async #bindDatagrams(port: number, handlers: TransportHandlers): Promise<void> {
     const { host } = this.#options;
-    const udp = createSocket({ type: isIP(host) === 6 ? 'udp6' : 'udp4', recvBufferSize: RECEIVE_BUFFER_BYTES });
-    this.#udp = udp;
-    await new Promise<void>((resolve, reject) => udp.once('error', reject).bind({ port, address: host, exclusive: true }, resolve));
-    udp.removeAllListeners('error').on('error', () => handlers.onTrouble('send-failed', host));
-    udp.on('message', (packet, { address, port: fromPort }) => {
-      const ip = plainIp(address);
-      if (handlers.isAllowed(ip)) handlers.onPacket(joinHostPort(ip, fromPort), packet);
-      else handlers.onTrouble('not-allowed', ip);
-    });
+    this.#udp = await openDatagrams(
+      { host, port, receiveBufferBytes: RECEIVE_BUFFER_BYTES },
+      {
+        onError: () => handlers.onTrouble('send-failed', host),
+        onMessage: (packet, from) => {
+          if (handlers.isAllowed(from.address)) handlers.onPacket(joinHostPort(from.address, from.port), packet);
+          else handlers.onTrouble('not-allowed', from.address);
+        },
+      },
+    );
   }
 
   async #close(): Promise<void> {
@@ -132,18 +133,6 @@ export class NodeTransport implements Transport {
     this.#udp = undefined;
     this.#tcp = undefined;
     this.#streams?.stop();
-    await Promise.all([closed(udp), closed(tcp?.listening === true ? tcp : undefined)]);
+    await Promise.all([udp?.close(), tcp?.[Symbol.asyncDispose]()]);
   }
-}
-
-function closed(closable: { close(callback: () => void): unknown } | undefined): Promise<void> {
-  return new Promise((resolve) => {
-    if (closable === undefined) return resolve();
-    try {
-      closable.close(() => resolve());
-    } catch {
-      // The socket was never open.
-      resolve();
-    }
-  });
 }

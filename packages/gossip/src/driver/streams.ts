@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
 import { GossipError } from '../errors.ts';
 import type { Address } from '../swim/index.ts';
-import { parseAddress, plainIp } from './address.ts';
+import { parseAddress } from './address.ts';
 import { frame, FrameCollector } from './framing.ts';
 import type { TransportHandlers } from './ports.ts';
 
@@ -28,7 +28,7 @@ export class IncomingStreams {
   }
 
   accept(socket: Socket): void {
-    const ip = plainIp(socket.remoteAddress ?? '');
+    const ip = socket.remoteAddress ?? '';
     socket.on('error', () => this.#handlers.onTrouble('stream-broken', ip));
     const trouble = this.#reasonToRefuse(ip);
     if (trouble !== undefined) {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Server } from 'node:https';
 import { type Clock, doneWithin, type HostPort, type Logger, messageOf, sleep } from '@lictor/base';
-import { createPageServer, type PageReply, type PageRequest, readAnswer } from '@lictor/base/system';
+import { createPageServer, type PageReply, type PageRequest, readAnswer, startListening } from '@lictor/base/system';
 import type { KeyPair } from '../certificates/authority.ts';
 import type { AdmissionHandler } from '../common/admission.ts';
 import { answerReview, parseReview } from './review.ts';
@@ -38,7 +38,7 @@ export class WebhookServer {
 
   /** An empty host means all addresses of both families. @throws Error when the address is taken */
   async listen({ host, port }: HostPort): Promise<void> {
-    await once(this.#server.listen({ port, ...(host !== '' && { host }) }), 'listening');
+    await once(startListening(this.#server, { host, port }), 'listening');
     this.#server.on('error', (error) => this.#logger.warn('cannot accept a connection', { error: error.message }));
   }
 

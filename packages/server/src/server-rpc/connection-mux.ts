@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { ConnectionInjector } from '@grpc/grpc-js';
-import { joinHostPort } from '@lictor/base';
-import { acceptInBatches, LISTEN_BACKLOG, listenTarget, takesReservedDescriptor } from '@lictor/base/system';
+import { joinHostPort, RateLimitedLog } from '@lictor/base';
+import { acceptInBatches, refusedCertificateOf, startListening, takesReservedDescriptor } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
 import { ENROLL_PREFACE, type ServerRpcDeps } from './protocol.ts';
 
@@ -23,6 +24,8 @@ export interface ConnectionMuxOptions {
   readonly enroll?: ConnectionReceiver | undefined;
 }
 
+/** The receiver of TLS connections emits this event on the TCP socket, with the TLS socket on top of it. */
+export const HANDSHAKE_EVENT = 'handshake';
 /** The first byte of a TLS handshake record (RFC 8446 section 5.1). HTTP/2 in plain text begins with a `P`. */
 const TLS_HANDSHAKE = 0x16;
 /** Limits of connections without a client certificate: their number over all addresses, and their age, which is enough for one call. */
@@ -36,6 +39,7 @@ const MAX_UNAUTHENTICATED_AGE_MS = 30_000;
 export class ConnectionMux {
   readonly #options: ConnectionMuxOptions;
   readonly #deps: ServerRpcDeps;
+  readonly #log: RateLimitedLog;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #perClient = new Map<string, number>();
@@ -44,6 +48,7 @@ export class ConnectionMux {
   constructor(options: ConnectionMuxOptions, deps: ServerRpcDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#log = new RateLimitedLog(deps.logger, deps.clock);
     this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
   }
 
@@ -58,7 +63,7 @@ export class ConnectionMux {
         reject(new LictorError('unavailable', `listen tcp ${joinHostPort(host, port)}: ${error.message}`, { cause: error }));
       });
       acceptInBatches(this.#server);
-      this.#server.listen(listenTarget({ host, port }), LISTEN_BACKLOG, () => {
+      startListening(this.#server, { host, port }).once('listening', () => {
         this.#server.removeAllListeners('error');
         this.#server.on('error', (error) => this.#deps.logger.error('the RPC listener failed', { error }));
         const address = this.#server.address();
@@ -114,7 +119,13 @@ export class ConnectionMux {
     socket.pause();
     const unread = isEnrolling ? beginning.subarray(1) : beginning;
     if (unread.length > 0) socket.unshift(unread);
+    socket.once(HANDSHAKE_EVENT, (secure: TLSSocket) => secure.once('close', () => this.#logRefusal(secure)));
     injector.injectConnection(socket);
+  }
+
+  #logRefusal(socket: TLSSocket): void {
+    const refused = refusedCertificateOf(socket);
+    if (refused !== undefined) this.#log.error('TLS handshake failed', { error: refused.reason, from: refused.from.host });
   }
 
   /** Caps unauthenticated connections so that they cannot slow authenticated peers. */

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect as connectPlain } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
+import { MemoryLogger } from '@lictor/base/testing';
 import { Secret } from '@lictor/protocol/internal';
 import { GrpcTransport, type Message } from '@lictor/raft/internal';
 import { closed, until } from '@lictor/test-kit';
@@ -69,12 +70,13 @@ describe('servers with server certificates of one CA', () => {
 
 describe('verify_incoming (CVE-2019-9764, CVE-2018-19653)', () => {
   it('refuses callers in plain text, without a certificate, or with one of another CA', async () => {
-    const { port, served } = await listen(new RpcTls(EVERYTHING_VERIFIED, server));
+    const { port, served, logger } = await listen(new RpcTls(EVERYTHING_VERIFIED, server));
     const otherServer = new RpcTls(EVERYTHING_VERIFIED, { ...(await otherCa.material(SERVER)), caPems: [ca.pem] });
     for (const credentials of [anonymous(), grpc.credentials.createInsecure(), otherServer.channelCredentials]) {
       await expect(call(port, credentials)).rejects.toMatchObject({ code: 'unavailable' });
     }
     expect(served()).toBe(0);
+    await expect.poll(() => JSON.stringify(logger.lines)).toMatch(/failed to verify the client certificate.*127\.0\.0\.1/);
     expect(await call(port, new RpcTls(EVERYTHING_VERIFIED, server).channelCredentials)).toBe('served');
   });
 
@@ -188,10 +190,14 @@ describe('hostile handshakes', () => {
   });
 });
 
-async function listen(tls: RpcTls | grpc.ServerCredentials | undefined): Promise<{ readonly port: number; readonly served: () => number }> {
+async function listen(tls: RpcTls | grpc.ServerCredentials | undefined) {
+  const logger = new MemoryLogger();
   let count = 0;
   const credentials = tls instanceof RpcTls ? tls.serverCredentials : tls;
-  const listener = new RpcListener({ host: '127.0.0.1', port: 0, ...(credentials === undefined ? {} : { credentials }) }, QUIET);
+  const listener = new RpcListener(
+    { host: '127.0.0.1', port: 0, ...(credentials === undefined ? {} : { credentials }) },
+    { ...QUIET, logger },
+  );
   const service = createServerRpcService(
     {},
     () => {
@@ -202,7 +208,7 @@ async function listen(tls: RpcTls | grpc.ServerCredentials | undefined): Promise
   );
   listener.server.addService(service.definition, service.implementation);
   cleanups.push(() => listener.stop(0));
-  return { port: await listener.start(), served: () => count };
+  return { port: await listener.start(), served: () => count, logger };
 }
 
 async function call(port: number, credentials: grpc.ChannelCredentials): Promise<unknown> {

@@ -1,7 +1,10 @@
 import type { SecureServerOptions } from 'node:http2';
-import type { PeerCertificate, SecureContext, SecureContextOptions } from 'node:tls';
+import type { PeerCertificate, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls';
 import { type ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
+import { plainSocketOf } from '@lictor/base/system';
+import { asTrustAnchors } from '@lictor/pki/internal';
 import { LictorError } from '@lictor/protocol/internal';
+import { HANDSHAKE_EVENT } from '../server-rpc/connection-mux.ts';
 import { buildSecureContext, contextOptions, type RpcTlsMaterial, type RpcTlsOptions } from './material.ts';
 import { type MeshTrust, type ParsedMeshTrust, parseMeshTrust, readMeshCaller } from './mesh-caller.ts';
 import { outgoingCredentials, requireCa } from './outgoing.ts';
@@ -99,7 +102,7 @@ export class RpcTls {
   trustMesh(mesh: MeshTrust): void {
     const parsed = parseMeshTrust(mesh, this.#material.caPems);
     const options = contextOptions(this.#options, this.#material);
-    const withMesh = { ...options, ca: [...this.#material.caPems, ...mesh.rootPems] };
+    const withMesh = { ...options, ca: [...this.#material.caPems, ...mesh.rootPems].map(asTrustAnchors) };
     buildSecureContext(withMesh);
     this.#mesh = parsed;
     this.#server.replace(withMesh);
@@ -136,7 +139,7 @@ export class RpcTls {
   };
 
   #withMesh(options: SecureContextOptions): SecureContextOptions {
-    return this.#mesh === undefined ? options : { ...options, ca: [...this.#material.caPems, ...this.#mesh.rootPems] };
+    return this.#mesh === undefined ? options : { ...options, ca: [...this.#material.caPems, ...this.#mesh.rootPems].map(asTrustAnchors) };
   }
 }
 
@@ -173,6 +176,11 @@ export function createRpcServerCredentials(
     requestCert: isCallerVerified,
     rejectUnauthorized: isCallerVerified,
     handshakeTimeout: handshakeTimeoutMs,
+    // grpc-js hides its TLS server, so only this callback sees the socket of a caller that is going to be refused.
+    ALPNCallback(this: TLSSocket, { protocols }) {
+      plainSocketOf(this)?.emit(HANDSHAKE_EVENT, this);
+      return protocols.find((protocol) => protocol === 'h2');
+    },
   };
   return new ReplaceableCredentials(options, context);
 }

@@ -1,7 +1,8 @@
+import { once } from 'node:events';
 import { chmod, lstat, unlink } from 'node:fs/promises';
-import { connect, type ListenOptions, type Server } from 'node:net';
+import { connect, type Server } from 'node:net';
 import type { Logger } from '@lictor/base';
-import { LISTEN_BACKLOG } from '@lictor/base/system';
+import { type ListenTarget, startListening } from '@lictor/base/system';
 
 export interface ListenAddress {
   readonly host: string;
@@ -39,15 +40,9 @@ export function listenOnHandle(server: Server, handle: object, logger: Logger): 
   return bind(server, { handle }, logger);
 }
 
-function bind(server: Server, address: ListenOptions | { readonly handle: object }, logger: Logger): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(address, LISTEN_BACKLOG, () => {
-      server.off('error', reject);
-      server.on('error', (error) => logger.error('listener error', { error: error.message }));
-      resolve();
-    });
-  });
+async function bind(server: Server, target: ListenTarget, logger: Logger): Promise<void> {
+  await once(startListening(server, target), 'listening');
+  server.on('error', (error) => logger.error('listener error', { error: error.message }));
 }
 
 /** Returns the port that a server is bound to, or the configured one before it listens. */

@@ -1,6 +1,6 @@
+import type { DatagramPeer } from '@lictor/base/system';
 import type { FitOptions } from '../fit.ts';
 import type { CachedRecords } from '../record-cache.ts';
-import type { UdpPeer } from '../udp.ts';
 
 export interface DnsSetup {
   readonly kind: 'dns';
@@ -16,7 +16,7 @@ export interface DnsCopy extends CachedRecords {
 }
 
 /** A question without cached records, which the main thread answers from its own socket. */
-export interface CacheMiss extends UdpPeer {
+export interface CacheMiss extends DatagramPeer {
   /** Each character is one byte. */
   readonly message: string;
 }

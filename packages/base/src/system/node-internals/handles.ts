@@ -7,7 +7,8 @@ const PARTS = {
   onconnection: 'accepting connections in batches, and handing listeners to a new proxy process',
   asyncReset: 'restarting only the failed proxy of a node proxy',
   setBlocking: 'logging to a stopped terminal without stopping the process',
-  useUserBuffer: 'reading all sockets into one buffer',
+  useUserBuffer: 'reading all sockets into one buffer, and DNS replies from the asked address',
+  getpeername: 'plain addresses for the IPv4 clients of a dual-stack listener',
   kBuffer: 'reading all sockets into one buffer',
   _parent: 'the message for a client that speaks HTTP to an HTTPS port',
   messaging_transfer_symbol: 'worker threads',
@@ -23,10 +24,20 @@ export interface ReadHandle {
   readStop(): unknown;
 }
 
+export interface HandleAddress {
+  address?: string;
+  family?: string;
+}
+
 /** The libuv handle below a socket, a terminal or a server. Each kind has only some of these members. */
-interface Handle extends ReadHandle {
+export interface Handle extends ReadHandle {
   readonly fd: number;
-  readonly constructor: new (type: number) => { open(fd: number): number };
+  readonly constructor: new (type: number) => Handle;
+  open(fd: number): number;
+  close(): void;
+  onread(): void;
+  getpeername(result: HandleAddress): number;
+  getsockname(result: HandleAddress): number;
   onconnection(status: number, connection: unknown): void;
   asyncReset(resource: object): void;
   setBlocking(isBlocking: boolean): number;
@@ -88,7 +99,7 @@ export function readInto(socket: Socket, buffer: Buffer, onRead: (bytes: number)
   return handle;
 }
 
-function handleWith(owner: object, part: Part & keyof Handle): Handle | undefined {
+export function handleWith(owner: object, part: Part & keyof Handle): Handle | undefined {
   const handle = Reflect.get(owner, '_handle') as Partial<Handle> | null | undefined;
   if (handle?.[part] !== undefined) return handle as Handle;
   // A closed socket has the handle null, and a stream that only imitates a socket has none.

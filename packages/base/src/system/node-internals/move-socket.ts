@@ -1,6 +1,7 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { Transferable } from 'node:worker_threads';
 import { findSymbol, type ReadHandle, reportMissing } from './handles.ts';
+import { showPlainAddresses } from './plain-addresses.ts';
 
 declare const detached: unique symbol;
 /** A TCP connection on its way to another thread. A message that contains it must also name it in its transfer list. */
@@ -42,5 +43,7 @@ export function detachSocket(socket: Socket): DetachedSocket {
 /** Makes a socket for a connection that has arrived from another thread. It reads nothing before it is resumed. */
 export function attachSocket(connection: DetachedSocket, { allowHalfOpen = true } = {}): Socket {
   const options = { handle: connection, allowHalfOpen, pauseOnCreate: true, readable: true, writable: true };
-  return new Socket(options as unknown as SocketConstructorOpts);
+  const socket = new Socket(options as unknown as SocketConstructorOpts);
+  showPlainAddresses(socket);
+  return socket;
 }

@@ -1,5 +1,13 @@
 import { type Clock, joinHostPort, type Logger, messageOf, parseHostPort, type Timer } from '@lictor/base';
-import { createPageServer, type PageReply, type PageRequest, PROFILE_NAMES, ProfileError, takeProfile } from '@lictor/base/system';
+import {
+  createPageServer,
+  type PageReply,
+  type PageRequest,
+  PROFILE_NAMES,
+  ProfileError,
+  startListening,
+  takeProfile,
+} from '@lictor/base/system';
 
 const PREFIX = '/debug/pprof/';
 const RETRY_MS = 1000;
@@ -22,9 +30,9 @@ export function serveProfiles(address: string, { clock, logger }: { readonly clo
   server.on('listening', () => logger.info('Starting listener', { listener: 'pprof', bind_addr: joinHostPort(target.host, target.port) }));
   server.on('error', (error: NodeJS.ErrnoException) => {
     if (retry === undefined) logger.error('pprof endpoint failed', { error: error.message });
-    if (error.code === 'EADDRINUSE') retry = clock.setTimer(RETRY_MS, () => server.listen(target));
+    if (error.code === 'EADDRINUSE') retry = clock.setTimer(RETRY_MS, () => startListening(server, target));
   });
-  server.listen(target);
+  startListening(server, target);
   return () => {
     retry?.cancel();
     server.close();

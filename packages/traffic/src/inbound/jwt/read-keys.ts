@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '@lictor/base';
-import { readAnswer } from '@lictor/base/system';
+import { lookupHost, readAnswer } from '@lictor/base/system';
 import type { JwtProvider } from '@lictor/mesh/internal';
 import { type JwtKey, readKeySet, tlsOptionsForUrl } from '@lictor/pki/internal';
 
@@ -28,7 +28,7 @@ async function download(remote: Remote, clock: Clock, stopped: AbortSignal): Pro
   const timeoutMs = remote.RequestTimeoutMs > 0 ? Math.min(remote.RequestTimeoutMs, MAX_TIMEOUT_MS) : DEFAULT_TIMEOUT_MS;
   const timeout = new AbortController();
   const timer = clock.setTimer(timeoutMs, () => timeout.abort());
-  const options = { ...tls, agent: false, signal: AbortSignal.any([stopped, timeout.signal]) };
+  const options = { ...tls, agent: false, lookup: lookupHost, signal: AbortSignal.any([stopped, timeout.signal]) };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get(url, options, resolve).on('error', reject);

@@ -1,16 +1,16 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { listenTarget } from './listen-target.ts';
+import { startListening } from './listen.ts';
 
 async function listen(host: string, port: number): Promise<AddressInfo> {
-  const server = createServer().listen(listenTarget({ host, port }));
+  const server = startListening(createServer(), { host, port });
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   return server.address() as AddressInfo;
 }
 
-describe('listenTarget', () => {
+describe('startListening', () => {
   it.each(['127.0.0.1', 'localhost'])('lets a server listen on %s', async (host) => {
     expect(['127.0.0.1', '::1']).toContain((await listen(host, 0)).address);
   });
