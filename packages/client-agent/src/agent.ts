@@ -169,6 +169,9 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     onExec: (event) => void remoteExec.handle(event),
   });
   const planRegistrations = (next: RuntimeConfig) => planConfigRegistrations(next, { state, services, checks, sidecarPorts });
+  // A full disk fails neither a start nor a reload, because their definitions are in files already.
+  const flushStore = () =>
+    store.settled().catch((error: unknown) => logger.warn('the stored registrations could not be updated', { error }));
   const reaper = new CriticalServiceReaper({ state, clock, logger, deregister: (id) => services.deregister(id) });
   const syncer = new Syncer({
     state,
@@ -210,8 +213,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       checkTls.reset();
       commit();
       state.markDirty();
-      // The configuration is in force by now, and the next start reads it from the files, so a failing disk does not fail the reload.
-      const stored = store.settled().catch((error: unknown) => logger.warn('the reload could not update data_dir', { error }));
+      const stored = flushStore();
       await deps.onReload?.(next);
       await stored;
     },
@@ -256,8 +258,8 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       const commit = planRegistrations(running);
       commit();
       checks.restore();
-      await store.settled();
       exposedChecks.start();
+      await flushStore();
       if (initial.dataDir !== null) await checks.probeAtStart();
       reaper.start();
       syncer.start();
