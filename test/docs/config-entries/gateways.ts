@@ -3,7 +3,7 @@ import { block, both, ENTERPRISE, envoy, noEffect, refused, type Section, server
 export const GATEWAY_SECTIONS: readonly Section[] = [
   {
     title: 'terminating-gateway',
-    text: "This entry links services outside the mesh to the [terminating gateway](mesh-gateways.md) `Name`. The files are on the gateway's machine.",
+    text: "This entry configures egress: it links services outside the mesh to the [terminating gateway](mesh-gateways.md) `Name`. File paths refer to the gateway's machine.",
     example: `
 Name = "egress"
 Services = [{ Name = "billing", CAFile = "/etc/ssl/billing-ca.pem", SNI = "billing.example.com" }]`,
@@ -11,11 +11,13 @@ Services = [{ Name = "billing", CAFile = "/etc/ssl/billing-ca.pem", SNI = "billi
       Services: both('The linked services.'),
       'Services.Name': both('A service, or `*`.'),
       'Services.CAFile': both('The CAs that verify the service. **Without it the gateway uses no TLS**, even with `SNI`.'),
-      'Services.SNI': both('The name that the gateway sends and verifies. **Without it any certificate of those CAs passes.**'),
+      'Services.SNI': both(
+        'The server name that the gateway sends and verifies. **Without it, any certificate signed by those CAs is accepted.**',
+      ),
       'Services.CertFile': both("The gateway's client certificate. It needs `CAFile` and `KeyFile`."),
-      'Services.KeyFile': both('The key of that certificate.'),
+      'Services.KeyFile': both('The private key for `CertFile`.'),
       'Services.DisableAutoHostRewrite': both(
-        "Keeps the host of a request, which is otherwise replaced when the instance's address is a host name.",
+        "Preserves the `Host` header. By default, it is rewritten when the instance's address is a hostname.",
       ),
     },
   },
@@ -28,9 +30,12 @@ TLS { Enabled = true }
 Listeners = [{ Port = 8443, Protocol = "http", Services = [{ Name = "web", Hosts = ["shop.example.com"] }] }]`,
     fields: {
       TLS: block(['Gateway TLS'], both('TLS for all listeners.')),
-      Defaults: block(['Gateway limits'], both('The limits for each service that does not set its own.')),
+      Defaults: block(
+        ['Gateway limits'],
+        both('Default circuit breaking and outlier detection settings for services that do not set their own.'),
+      ),
       Listeners: both('The ports of the gateway.'),
-      'Listeners.Port': both('A port that no other listener has.'),
+      'Listeners.Port': both('The port, which must be unique among the listeners.'),
       'Listeners.Protocol': both('`tcp`, `http`, `http2` or `grpc`.', '`tcp`'),
       'Listeners.TLS': block(['Gateway TLS'], both("Takes precedence over the gateway's `TLS`, but cannot turn it off.")),
       'Listeners.Services': block(['Ingress service'], both('The services behind the port. With `tcp` there is exactly one.')),
@@ -40,27 +45,32 @@ Listeners = [{ Port = 8443, Protocol = "http", Services = [{ Name = "web", Hosts
     title: 'Ingress service',
     includes: ['Gateway limits'],
     fields: {
-      Name: both("A service, or `*` for all with the listener's HTTP protocol."),
-      Hosts: both('The HTTP hosts for which it answers. Each may begin with `*.`.', '`NAME.ingress.*`'),
+      Name: both("A service, or `*` for all services that use the listener's HTTP protocol."),
+      Hosts: both('The hostnames routed to this service. Each may begin with `*.`.', '`NAME.ingress.*`'),
       'TLS.SDS': block(['Secret discovery'], envoy('A certificate for these hosts.')),
-      RequestHeaders: block(['Header changes'], both("Changes requests, after the service's router.")),
-      ResponseHeaders: block(['Header changes'], both('Changes responses likewise.')),
-      Meta: noEffect('Notes.'),
+      RequestHeaders: block(['Header changes'], both("Changes request headers, after the service's router.")),
+      ResponseHeaders: block(['Header changes'], both("Changes response headers, after the service's router.")),
+      Meta: noEffect('Free-form metadata.'),
     },
   },
   {
     title: 'api-gateway',
-    text: 'This entry has the listeners of the [API gateway](edge-gateways.md) `Name`. Routes attach services to them.',
+    text: 'This entry defines the listeners of the [API gateway](edge-gateways.md) `Name`. Routes attach services to them.',
     example: `
 Name = "edge"
 Listeners = [{ Name = "https", Port = 8443, Protocol = "http", TLS = { Certificates = [{ Name = "site" }] } }]`,
     fields: {
       Listeners: block(['API listener'], both('The listeners, at least one.')),
       TLS: block(['Gateway TLS'], both('Defaults for the TLS of all listeners.')),
-      Defaults: block(['Gateway limits'], both('The limits for each service that does not set its own.')),
-      BackendCertificate: both('The `inline-certificate` that the gateway shows to services with `BackendTLS`.'),
+      Defaults: block(
+        ['Gateway limits'],
+        both('Default circuit breaking and outlier detection settings for services that do not set their own.'),
+      ),
+      BackendCertificate: both(
+        'The `inline-certificate` that the gateway presents as its client certificate to services with `BackendTLS`.',
+      ),
       'ExtAuthz.Enabled': refused('The entry is stored, but the gateway is not accepted and serves no route.'),
-      'Status.Conditions': servers('Whether the entry is in use, and why not. A written value is ignored.'),
+      'Status.Conditions': servers('Read-only. Shows whether the entry is in use and, if not, why. Ignored on writes.'),
     },
   },
   {
@@ -70,22 +80,27 @@ Listeners = [{ Name = "https", Port = 8443, Protocol = "http", TLS = { Certifica
       Name: both('A unique name of lower-case letters, digits, dashes and dots.'),
       Port: both('The port. Listeners with the same port and `ServerName` act as one.'),
       Protocol: both('`tcp`, `http`, `http2` or `grpc`. It is required.'),
-      Hostname: both('The HTTP host for which routes may answer. It may begin with `*.`.', 'all'),
-      ServerName: both('The TLS server name that selects this listener among those of its port. It excludes `Hostname`.'),
-      'TLS.Certificates': block(['Entry reference'], both('The certificates that the listener shows.', "the gateway's leaf")),
-      'TLS.SDS': block(['Secret discovery'], envoy('Another source of its certificate.')),
-      'TLS.ClientCA': both('CAs as PEM. Every client needs a certificate that one of them has signed.'),
+      Hostname: both('The hostname that attached routes may serve. It may begin with `*.`.', 'all'),
+      ServerName: both(
+        'The TLS server name (SNI) that selects this listener when several share a port. Cannot be combined with `Hostname`.',
+      ),
+      'TLS.Certificates': block(
+        ['Entry reference'],
+        both('The certificates that the listener presents.', "the gateway's leaf certificate"),
+      ),
+      'TLS.SDS': block(['Secret discovery'], envoy('Loads the certificate from a secret discovery service (SDS).')),
+      'TLS.ClientCA': both('Enables mutual TLS: clients must present a certificate signed by one of these PEM-encoded CAs.'),
       'TLS.MinVersion': both("Replaces the gateway's `TLSMinVersion`."),
       'TLS.MaxVersion': both("Replaces the gateway's `TLSMaxVersion`."),
       'TLS.CipherSuites': both("Replaces the gateway's `CipherSuites`."),
-      MaxRequestHeadersKB: both("The greatest size of a request's head. The built-in proxy takes at most 96.", '60'),
+      MaxRequestHeadersKB: both('The maximum size of the request line and headers. The built-in proxy caps it at 96.', '60'),
       'Default.JWT.Providers': refused(ENTERPRISE),
       'Override.JWT.Providers': refused(ENTERPRISE),
     },
   },
   {
     title: 'inline-certificate',
-    text: 'This entry contains a certificate for API gateways. **Snapshots and all readers of the entry get its key.**',
+    text: 'This entry stores a certificate for API gateways. **The private key is included in snapshots and is visible to anyone who can read the entry.**',
     example: `
 Name = "site"
 Certificate = <<END
@@ -96,7 +111,7 @@ PrivateKey = <<END
 END`,
     fields: {
       Certificate: both('The certificate and its chain, as PEM.'),
-      PrivateKey: both('Its key as PEM. An RSA key needs at least 2,048 bits.'),
+      PrivateKey: both('The PEM-encoded private key. RSA keys must have at least 2,048 bits.'),
     },
   },
   {
@@ -108,7 +123,7 @@ Certificate = "/etc/lictor/site.pem"
 PrivateKey = "/etc/lictor/site-key.pem"`,
     fields: {
       Certificate: both('The PEM file with the certificate and its chain.'),
-      PrivateKey: both('The PEM file with its key.'),
+      PrivateKey: both('The PEM file with the private key.'),
     },
   },
   {

@@ -19,7 +19,7 @@ export interface Description {
   readonly includes: readonly string[];
 }
 
-export const ENTERPRISE = 'It belongs to Consul Enterprise.';
+export const ENTERPRISE = 'Consul Enterprise only.';
 
 export const both = describer('both');
 export const envoy = describer('Envoy');

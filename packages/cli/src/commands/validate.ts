@@ -11,7 +11,7 @@ export const command = defineCommand({
   usage: `
 Usage: {program} validate [options] FILE_OR_DIRECTORY...
 
-  Checks configuration files as the agent does at its start, and prints the
+  Checks configuration files as the agent does on startup, and prints the
   problems. Give it all files of the agent together, because some are only valid
   with the others.
 

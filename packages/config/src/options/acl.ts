@@ -5,23 +5,23 @@ const agentToken = { ...secret, reloads: ['tokens'] } as const;
 
 /** Access control and the intention default. */
 export const aclOptions = [
-  option('acl.enabled', 'bool', 'Check the ACL tokens of requests.', { default: false }),
+  option('acl.enabled', 'bool', 'Enable access control, which checks the ACL token of each request.', { default: false }),
   option('acl.default_policy', 'string', 'Set the decision for requests that no ACL rule matches: `allow` or `deny`.', {
     default: 'allow',
   }),
-  option('acl.log_only', 'bool', 'Log and record the requests that ACLs would refuse, and carry them out.', {
+  option('acl.log_only', 'bool', 'Log and record the requests that ACLs would deny, but allow them.', {
     default: false,
     flag: 'log-only',
   }),
   option(
     'acl.down_policy',
     'string',
-    'Set how to decide when the servers cannot be reached: `allow`, `deny`, `extend-cache` or `async-cache`.',
+    'Set how ACLs apply while the servers are unreachable: `allow`, `deny`, `extend-cache` or `async-cache`.',
     {
       default: 'extend-cache',
     },
   ),
-  option('acl.token_ttl', 'duration', 'Trust a cached token for this long after the servers were lost. Then acl.down_policy decides.', {
+  option('acl.token_ttl', 'duration', 'Trust a cached token this long while servers are unreachable, then apply acl.down_policy.', {
     default: '30s',
   }),
   option('acl.policy_ttl', 'duration', 'Cache a policy for this long.', {
@@ -42,12 +42,7 @@ export const aclOptions = [
   ),
   option('acl.tokens.initial_management', 'string', 'Create the first management token with this secret.', secret),
   option('acl.tokens.agent', 'string', "Use this token for the agent's own requests.", agentToken),
-  option(
-    'acl.tokens.agent_recovery',
-    'string',
-    'Accept this token for managing this agent, also while no server can be reached.',
-    agentToken,
-  ),
+  option('acl.tokens.agent_recovery', 'string', 'Accept this token for managing this agent, even when no server is reachable.', agentToken),
   option('acl.tokens.default', 'string', 'Use this token for requests without a token.', agentToken),
   option('acl.tokens.replication', 'string', 'Use this token to replicate data from the primary datacenter.', agentToken),
   option(

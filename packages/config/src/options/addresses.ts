@@ -22,7 +22,7 @@ export const addressOptions = [
   }),
   option('advertise_addr_wan_ipv4', 'string', 'Set the tagged address `wan_ipv4`.'),
   option('advertise_addr_wan_ipv6', 'string', 'Set the tagged address `wan_ipv6`.'),
-  option('tagged_addresses', 'stringMap', 'Set further addresses of the node, by tag.'),
+  option('tagged_addresses', 'stringMap', 'Set additional addresses for the node, keyed by tag.'),
   option('addresses.dns', 'string', 'Listen on this address for DNS, instead of client_addr.'),
   option('addresses.http', 'string', 'Listen on this address or `unix:///path` for HTTP, instead of client_addr.'),
   option('addresses.https', 'string', 'Listen on this address for HTTPS, instead of client_addr.'),

@@ -30,11 +30,11 @@ export const agentOptions = [
   }),
   option('log_json', 'bool', 'Write the log as JSON lines.', { flag: 'log-json', default: false }),
   option('log_file', 'string', 'Write the log to this file as well.', { flag: 'log-file' }),
-  option('log_rotate_bytes', 'int', 'Start a new log file after this many bytes; 0 means no limit.', {
+  option('log_rotate_bytes', 'int', 'Rotate the log file after this many bytes; 0 means no limit.', {
     flag: 'log-rotate-bytes',
     default: 0,
   }),
-  option('log_rotate_duration', 'duration', 'Start a new log file after this long.', { flag: 'log-rotate-duration', default: '24h' }),
+  option('log_rotate_duration', 'duration', 'Rotate the log file after this long.', { flag: 'log-rotate-duration', default: '24h' }),
   option('log_rotate_max_files', 'int', 'Keep this number of old log files; 0 keeps all, -1 none.', {
     flag: 'log-rotate-max-files',
     default: 0,
@@ -58,7 +58,7 @@ export const agentOptions = [
     dev: true,
     ...ignoredBecause('the agent never checks for updates'),
   }),
-  option('disable_remote_exec', 'bool', 'Ignore the jobs of [`exec`](exec.md).', { default: true }),
+  option('disable_remote_exec', 'bool', 'Disable remote execution with [`exec`](exec.md).', { default: true }),
   option(
     'version',
     'string',
@@ -71,21 +71,21 @@ export const agentOptions = [
     default: 2,
     ...ignoredBecause('Lictor has a gossip protocol of its own'),
   }),
-  option('default_query_time', 'duration', 'Let a blocking query without `wait` wait for this long.', {
+  option('default_query_time', 'duration', 'Set the timeout for blocking queries that do not specify `wait`.', {
     flag: 'default-query-time',
     default: '300s',
   }),
-  option('max_query_time', 'duration', 'Let a blocking query wait for at most this long.', { flag: 'max-query-time', default: '600s' }),
+  option('max_query_time', 'duration', 'Set the maximum timeout for blocking queries.', { flag: 'max-query-time', default: '600s' }),
   option(
     'discovery_max_stale',
     'duration',
-    'Let any server answer catalog and health reads without a consistency mode, if its data is no older than this.',
+    'Allow stale reads up to this age for catalog and health requests that specify no consistency mode.',
     {
       default: '0s',
     },
   ),
   option('session_ttl_min', 'duration', 'Set the shortest allowed TTL of a session.', { default: '10s' }),
-  option('translate_wan_addrs', 'bool', "Answer with the WAN addresses of other datacenters' nodes and services.", { default: false }),
-  option('locality', 'map', 'Set the region and zone of the agent, which proxies can prefer.'),
+  option('translate_wan_addrs', 'bool', 'Return WAN addresses for nodes and services in other datacenters.', { default: false }),
+  option('locality', 'map', 'Set the region and zone of the agent, for locality-aware routing.'),
   option('syslog_socket', 'string', 'Reach the syslog daemon at this Unix socket. Default: /dev/log, /var/run/syslog or /var/run/log.'),
 ] as const;

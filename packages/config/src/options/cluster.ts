@@ -44,13 +44,13 @@ export const clusterOptions = [
   option('serf_wan_allowed_cidrs', 'strings', 'Let servers of other datacenters join only from these networks. Default: all.', {
     flag: 'serf-wan-allowed-cidrs',
   }),
-  option('reconnect_timeout', 'duration', 'Forget failed nodes after this time. Default: 72h. Less than 8h is not advisable.'),
+  option('reconnect_timeout', 'duration', 'Remove (reap) failed nodes after this time. Default: 72h. Less than 8h is not advisable.'),
   option(
     'reconnect_timeout_wan',
     'duration',
-    'Forget failed servers of other datacenters after this time. Default: 72h. Less than 8h is not advisable.',
+    'Remove (reap) failed servers of other datacenters after this time. Default: 72h. Less than 8h is not advisable.',
   ),
-  option('advertise_reconnect_timeout', 'duration', 'Ask other nodes to forget this client agent after it has been gone for this long.'),
+  option('advertise_reconnect_timeout', 'duration', 'Ask other nodes to remove this client agent once it is unreachable for this long.'),
   option('disable_coordinates', 'bool', 'Disable network coordinates.', { default: false }),
   option(
     'server_name',
@@ -69,11 +69,11 @@ export const clusterOptions = [
     default: 16384,
     reloads: ['serverSettings.snapshotThreshold', 'raftSnapshots'],
   }),
-  option('raft_snapshot_interval', 'duration', 'Check the number of log entries this often.', {
+  option('raft_snapshot_interval', 'duration', 'Check this often whether a snapshot is due.', {
     default: '30s',
     reloads: ['serverSettings.snapshotIntervalMs', 'raftSnapshots'],
   }),
-  option('raft_trailing_logs', 'int', 'Keep this number of log entries before a snapshot.', {
+  option('raft_trailing_logs', 'int', 'Keep this many log entries when the log is compacted after a snapshot.', {
     default: 10240,
     reloads: ['serverSettings.trailingLogs', 'raftSnapshots'],
   }),
@@ -83,7 +83,7 @@ export const clusterOptions = [
   }),
   option('raft_logstore', 'map', "Configure Consul's log store.", ignoredBecause('the Raft log is always kept in LevelDB')),
   option('raft_boltdb', 'map', "Configure Consul's older log store.", ignoredBecause('the Raft log is always kept in LevelDB')),
-  option('performance.leave_drain_time', 'duration', 'Let a server answer requests for this long after it has left.', { default: '5s' }),
+  option('performance.leave_drain_time', 'duration', 'Keep serving requests for this long after the server leaves.', { default: '5s' }),
   option(
     'performance.raft_multiplier',
     'int',
@@ -104,7 +104,7 @@ export const clusterOptions = [
     default: 250,
   }),
   option('autopilot.min_quorum', 'int', 'Do not remove failed servers if fewer voters than this would remain.', { default: 0 }),
-  option('autopilot.server_stabilization_time', 'duration', 'Let a new server vote after it has been healthy for this long.', {
+  option('autopilot.server_stabilization_time', 'duration', 'Promote a new server to voter after it has been healthy for this long.', {
     default: '10s',
   }),
   enterpriseOption('autopilot.disable_upgrade_migration', 'bool'),
@@ -118,17 +118,17 @@ export const clusterOptions = [
     default: 200,
     reloads: ['http.maxConnectionsPerClient'],
   }),
-  option('limits.https_handshake_timeout', 'duration', 'Allow at most this long for the TLS handshake of HTTPS.', { default: '5s' }),
+  option('limits.https_handshake_timeout', 'duration', 'Set the TLS handshake timeout for HTTPS.', { default: '5s' }),
   option(
     'limits.rpc_handshake_timeout',
     'duration',
-    'Allow at most this long for the first byte and the TLS handshake on ports.server; 0 means no limit.',
+    'Set the timeout for the first byte and the TLS handshake on ports.server; 0 means no limit.',
     { default: '5s' },
   ),
   option(
     'limits.rpc_client_timeout',
     'duration',
-    'Let a client agent wait this long for an answer from a server, in addition to the time that a query blocks; 0 means no limit.',
+    "Set the timeout for a client agent's RPCs, on top of a blocking query's wait time; 0 means no limit.",
     {
       default: '60s',
       reloads: ['limits.rpcClientTimeoutMs'],
@@ -142,35 +142,35 @@ export const clusterOptions = [
       default: 100,
     },
   ),
-  option('limits.rpc_rate', 'float', 'Let a client agent send at most this many requests per second to the servers; -1 means no limit.', {
+  option('limits.rpc_rate', 'float', "Rate limit a client agent's RPCs to the servers, in requests per second; -1 means no limit.", {
     default: -1,
     reloads: ['limits.rpcRate'],
   }),
-  option('limits.rpc_max_burst', 'int', 'Let a client agent send this many requests at once above limits.rpc_rate.', {
+  option('limits.rpc_max_burst', 'int', 'Set the burst size for limits.rpc_rate.', {
     default: 1000,
     reloads: ['limits.rpcMaxBurst'],
   }),
   option('limits.kv_max_value_size', 'int', 'Allow KV values of at most this many bytes.', { default: 524_288 }),
   option('limits.txn_max_req_len', 'int', 'Allow transactions of at most this many bytes.', { default: 524_288 }),
-  option('limits.request_limits.mode', 'string', 'Set how the request limits of a server apply: `disabled`, `permissive` or `enforcing`.', {
+  option('limits.request_limits.mode', 'string', "Set the server's rate limiting mode: `disabled`, `permissive` or `enforcing`.", {
     default: 'disabled',
     reloads: ['serverSettings.requestLimits'],
   }),
-  option('limits.request_limits.read_rate', 'float', 'Let a server take at most this many reads per second; -1 means no limit.', {
+  option('limits.request_limits.read_rate', 'float', 'Limit each server to this many reads per second; -1 means no limit.', {
     default: -1,
     reloads: ['serverSettings.requestLimits'],
   }),
-  option('limits.request_limits.write_rate', 'float', 'Let a server take at most this many writes per second; -1 means no limit.', {
+  option('limits.request_limits.write_rate', 'float', 'Limit each server to this many writes per second; -1 means no limit.', {
     default: -1,
     reloads: ['serverSettings.requestLimits'],
   }),
-  option('read_replica', 'bool', 'Let a new server join without a vote, to serve reads, watches and proxies.', { flag: 'read-replica' }),
-  option('non_voting_server', 'bool', 'Do the same as read_replica.', { flag: 'non-voting-server' }),
+  option('read_replica', 'bool', 'Join a new server as a non-voter that serves reads, watches and proxies.', { flag: 'read-replica' }),
+  option('non_voting_server', 'bool', 'This is an alias of read_replica.', { flag: 'non-voting-server' }),
   enterpriseOption('segment', 'string', { flag: 'segment' }),
   enterpriseOption('segments', 'maps'),
   enterpriseOption('segment_limit', 'int', { default: 64 }),
   enterpriseOption('partition', 'string'),
-  option('audit', 'map', 'Record the calls of the API in an [audit log](audit-log.md).'),
+  option('audit', 'map', 'Record API calls in an [audit log](audit-log.md).'),
   enterpriseOption('license_path', 'string'),
   enterpriseOption('reporting.license.enabled', 'bool'),
   enterpriseOption('snapshot_agent', 'map'),

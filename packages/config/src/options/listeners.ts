@@ -5,7 +5,7 @@ const sharesQueries = ignoredBecause('servers share identical blocking queries i
 
 /** The HTTP API, DNS, the web UI, telemetry and xDS. */
 export const listenerOptions = [
-  option('http_config.block_endpoints', 'strings', 'Answer requests to paths with these prefixes with status 403.'),
+  option('http_config.block_endpoints', 'strings', 'Block paths with these prefixes by returning status 403.'),
   option('http_config.response_headers', 'stringMap', 'Add these headers to every HTTP response.'),
   option('http_config.allow_write_http_from', 'strings', 'Accept writes only from these networks, in CIDR notation. Default: all.', {
     flag: 'allow-write-http-from',
@@ -100,7 +100,7 @@ export const listenerOptions = [
   ),
   option('telemetry.otlp_headers', 'stringMap', 'Add these headers to requests to the collector.', { secretFields: ['*'] }),
   option('telemetry.otlp_interval', 'duration', 'Wait this long between exports to the collector, at least 1s.', { default: '1m' }),
-  option('telemetry.enable_host_metrics', 'bool', "Report the host's processors, memory and uptime, and the disk of data_dir.", {
+  option('telemetry.enable_host_metrics', 'bool', "Report the host's CPU, memory and uptime, and disk usage for data_dir.", {
     default: false,
     field: 'telemetry.hasHostMetrics',
   }),

@@ -20,8 +20,8 @@ export const CA_CONFIG = option('connect.ca_config', 'map', 'Configure the CA pr
 export const serviceOptions = [
   option('service', 'service', 'Register this service.', ofServices),
   option('services', 'services', 'Register these services.', ofServices),
-  option('check', 'check', 'Register this check of the node.', ofChecks),
-  option('checks', 'checks', 'Register these checks of the node, or of a service by `service_id`.', ofChecks),
+  option('check', 'check', 'Register this node health check.', ofChecks),
+  option('checks', 'checks', 'Register these health checks for the node, or for a service given by `service_id`.', ofChecks),
   option(
     'watches',
     'maps',
@@ -36,14 +36,9 @@ export const serviceOptions = [
     flag: 'enable-local-script-checks',
     default: false,
   }),
-  option(
-    'check_update_interval',
-    'duration',
-    'Wait up to this long before writing a change to the catalog that affects only the output of a check.',
-    {
-      default: '5m',
-    },
-  ),
+  option('check_update_interval', 'duration', "Delay catalog updates by up to this long when only a check's output has changed.", {
+    default: '5m',
+  }),
   option('check_output_max_size', 'int', 'Store at most this many bytes of the output of a check.', {
     flag: 'check_output_max_size',
     default: 4096,
@@ -76,11 +71,11 @@ export const serviceOptions = [
     { default: '' },
   ),
   CA_CONFIG,
-  option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Connect datacenters through mesh gateways.', { default: false }),
+  option('connect.enable_mesh_gateway_wan_federation', 'bool', 'Enable WAN federation through mesh gateways.', { default: false }),
   option(
     'connect.test_ca_leaf_root_change_spread',
     'duration',
-    'Renew all leaf certificates within this time after a change of the root; 0 means 30s.',
+    'Renew all leaf certificates within this time after a root CA rotation; 0 means 30s.',
     { default: '0s' },
   ),
   option('peering.enabled', 'bool', 'Enable cluster peering.', { default: true }),
@@ -91,7 +86,7 @@ export const serviceOptions = [
   option('cache.entry_fetch_rate', 'float', 'Fetch each entry of the cache at most this many times per second. Default: no limit.', {
     reloads: ['cacheFetchRate'],
   }),
-  option('cache.entry_fetch_max_burst', 'int', 'Fetch an entry this many times without a pause, above cache.entry_fetch_rate.', {
+  option('cache.entry_fetch_max_burst', 'int', 'Set the burst size for cache.entry_fetch_rate.', {
     default: 2,
     reloads: ['cacheFetchRate'],
   }),
@@ -101,11 +96,11 @@ export const serviceOptions = [
     'On the servers of a secondary datacenter, [replace the config entries](config-replication.md) with those of the primary, except intentions.',
     { default: false },
   ),
-  option('connect.ca_plugins', 'maps', 'Offer these modules or commands as CA providers. See [Plug-ins](ca-providers.md#plug-ins).'),
-  option('connect.ca_credential_dirs', 'strings', 'Let a [login to Vault](ca-providers.md#logins) read files in these folders.', {
+  option('connect.ca_plugins', 'maps', 'Register these modules or commands as CA providers. See [Plug-ins](ca-providers.md#plug-ins).'),
+  option('connect.ca_credential_dirs', 'strings', 'Let a [Vault login](ca-providers.md#logins) read files in these directories.', {
     field: 'connect.caCredentialDirs',
   }),
   option('node_proxy.enabled', 'bool', 'Serve the registered sidecars and gateways inside the agent.', { default: false }),
-  option('node_proxy.except', 'strings', 'Leave the services with these names, and the proxies with these IDs, to other proxies.'),
+  option('node_proxy.except', 'strings', 'Exclude these service names and proxy IDs from the node proxy.'),
   option('node_proxy.admin_addr', 'string', 'Serve `/metrics`, `/ready` and `/status` of the node proxy at this `host:port`.'),
 ] as const;

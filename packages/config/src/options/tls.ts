@@ -25,19 +25,19 @@ function verification(protocol: Protocol, name: string): Attributes {
 /** TLS of the agent's listeners and of traffic between nodes. */
 export const tlsOptions = [
   ...protocols.flatMap((protocol) => [
-    option(`tls.${protocol}.ca_file`, 'string', 'Accept certificates of the CA in this PEM file.', file(protocol, 'ca_file', 'caFile')),
+    option(`tls.${protocol}.ca_file`, 'string', 'Trust the CA in this PEM file.', file(protocol, 'ca_file', 'caFile')),
     option(`tls.${protocol}.cert_file`, 'string', 'Read the certificate from this PEM file.', file(protocol, 'cert_file', 'certFile')),
     option(`tls.${protocol}.key_file`, 'string', 'Read the private key from this PEM file.', file(protocol, 'key_file', 'keyFile')),
     option(
       `tls.${protocol}.ca_path`,
       'string',
-      'Accept certificates of the CAs in the PEM files of this directory. `ca_file` takes precedence.',
+      'Trust the CAs in this directory of PEM files. `ca_file` takes precedence.',
       file(protocol, 'ca_path', 'caPath'),
     ),
     option(
       `tls.${protocol}.tls_min_version`,
       'string',
-      'Set the lowest allowed version of TLS: TLSv1_2 or TLSv1_3.',
+      'Set the minimum TLS version: TLSv1_2 or TLSv1_3.',
       parameter(protocol, 'tls_min_version', 'minVersion'),
     ),
     option(
@@ -49,7 +49,7 @@ export const tlsOptions = [
     option(
       `tls.${protocol}.verify_incoming`,
       'bool',
-      'Require clients to present a certificate of the configured CA.',
+      'Require a client certificate signed by the configured CA (mutual TLS).',
       verification(protocol, 'verify_incoming'),
     ),
   ]),

@@ -12,7 +12,7 @@ import { type Field, fieldLines, metaFields, outputFlags, section, show } from '
 const authMethodFlags = {
   'display-name': stringFlag('Set the name that user interfaces show.'),
   description: stringFlag('Set the description of the auth method.'),
-  'max-token-ttl': durationFlag('Let the tokens of logins expire after this time.'),
+  'max-token-ttl': durationFlag('Set the TTL of tokens created by a login.'),
   'token-locality': stringFlag('Set where the tokens of logins are valid: local or global. A new method has local.'),
   config: stringFlag('Set the configuration of the type, in JSON or HCL: as text, as @FILE, or - for standard input.'),
   'kubernetes-host': stringFlag('Set the URL of the Kubernetes API server, instead of -config.'),

@@ -37,7 +37,7 @@ export const showCommand = defineAclCommand({
   usage: `
 Usage: {program} acl learn show [options] TOKEN
 
-  Prints the least policy that allows everything that was recorded of a token.
+  Prints a least-privilege policy for the recorded requests of a token.
   Read it before you grant it: it also allows what the token was rightly
   refused.
 
@@ -45,7 +45,7 @@ Usage: {program} acl learn show [options] TOKEN
 
       $ {program} acl learn show 6a1253d2 | {program} acl policy create -name web -rules -
 `,
-  flags: { ...formatFlags, missing: booleanFlag('Print only the rules for what the token is refused now.') },
+  flags: { ...formatFlags, missing: booleanFlag('Print only the rules that the token is currently missing.') },
   maxArguments: 1,
   run: async (call) => {
     const { flags, args, io, client, query } = call;

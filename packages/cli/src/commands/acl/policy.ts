@@ -9,7 +9,7 @@ import { type Field, fieldLines, metaFields, outputFlags, section, show } from '
 const policyFlags = {
   description: stringFlag('Set the description of the policy.'),
   rules: stringFlag('Set the rules, in HCL or JSON: as text, as @FILE, or - for standard input.'),
-  'valid-datacenter': listFlag('Let the policy count only in this datacenter. May be given more than once. A new policy counts in all.'),
+  'valid-datacenter': listFlag('Apply the policy only in this datacenter. May be given more than once. A new policy applies in all.'),
 };
 
 export const createCommand = defineAclCommand({

@@ -47,7 +47,7 @@ export const previewCommand = defineAclCommand({
   usage: `
 Usage: {program} acl templated-policy preview [options]
 
-  Shows the policy that a template stands for with the given variables.
+  Shows the policy that a template expands to with the given variables.
   Nothing is stored.
 
       $ {program} acl templated-policy preview -name builtin/service -var name:web

@@ -27,7 +27,7 @@ export const gatewayFlags = {
   address: addressFlag("Register the gateway with this LAN address, which may be a template. Default: the node's, with port 8443."),
   'wan-address': addressFlag('Register the gateway with this WAN address, which may be a template.'),
   'bind-address': bindAddressFlag,
-  'expose-servers': booleanFlag('Mark the registered mesh gateway as a way to the servers, for WAN federation.'),
+  'expose-servers': booleanFlag('Mark the registered mesh gateway as a route to the servers, for WAN federation.'),
   'deregister-after-critical': stringFlag(
     'Remove the registered gateway when its check has failed for this long. Default: 6h.',
     '6h',

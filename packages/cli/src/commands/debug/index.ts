@@ -37,10 +37,10 @@ Usage: {program} debug [options]
     archive: booleanFlag('Pack the folder into a .tar.gz file. Default: true.', true),
     capture: listFlag(`Record only this target: ${TARGETS.join(', ')}. May be repeated.`, 'target'),
     duration: durationFlag('Record for this long, at least 10s. Default: 5m.', 300_000),
-    interval: durationFlag('Take profiles and states this often, at least 5s. Default: 30s.', 30_000),
+    interval: durationFlag('Capture profiles and state this often, at least 5s. Default: 30s.', 30_000),
     output: stringFlag("Write to this path, without .tar.gz. Default: the program's name, -debug- and the time.", '', 'path'),
     since: durationFlag(
-      "Add the log of this past time, from the agent's log file or the journal of this machine. -duration then defaults to 10s.",
+      "Include logs going back this long, from the agent's log file or the journal of this machine. -duration then defaults to 10s.",
     ),
   },
   run: async ({ flags, given, args, io, client }) => {

@@ -20,9 +20,9 @@ Usage: {program} dev [options]
   printsLog: true,
   flags: {
     demo: booleanFlag('Run a shop of a dozen services instead of the project in this folder.'),
-    'http-port': { ...portFlag('Serve the API and the UI on this port if it is free, and else on another. Default: 8500.'), initial: 8500 },
-    'dns-port': { ...portFlag('Serve DNS on this port if it is free, and else on another. Default: 8600.'), initial: 8600 },
-    grace: durationFlag('Give programs this long to end before they are killed. Default: 5s.', 5000),
+    'http-port': { ...portFlag('Serve the API and the UI on this port or, if it is in use, on a free one. Default: 8500.'), initial: 8500 },
+    'dns-port': { ...portFlag('Serve DNS on this port or, if it is in use, on a free one. Default: 8600.'), initial: 8600 },
+    grace: durationFlag('Give programs this long to exit before they are killed. Default: 5s.', 5000),
     verbose: booleanFlag('Also print the log of the agent and the sidecars.'),
   },
   run: async ({ flags, args, io }) => {

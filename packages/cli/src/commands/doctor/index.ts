@@ -56,7 +56,7 @@ Usage: {program} doctor [options]
       'warning',
       'severity',
     ),
-    production: booleanFlag('Also name the insecure or fragile settings of all agents. See docs/production.md.'),
+    production: booleanFlag('Also report the insecure or fragile settings of all agents. See docs/production.md.'),
     skip: listFlag(
       'Leave this check, or this rule of -production, out of the output and the exit code. May be given several times.',
       'check',

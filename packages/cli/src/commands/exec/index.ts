@@ -34,7 +34,7 @@ Usage: {program} exec [options] [- | COMMAND...]
     prefix: stringFlag('Keep the job and its output under this prefix of the KV store. Default: _rexec.', '_rexec'),
     shell: booleanFlag("Run the command in the agent's shell ($SHELL or /bin/sh). Default: true.", true),
     verbose: booleanFlag('Print each step.'),
-    wait: durationFlag('End after this time without an answer, or twice as long while a node is still running. Default: 2s.', 2000),
+    wait: durationFlag('Exit after this time without a response, or twice as long while a node is still running. Default: 2s.', 2000),
     'wait-repl': durationFlag('Give the servers this time to replicate the job before the agents read it. Default: 200ms.', 200),
   },
   run: async ({ flags, args, io, help, client }) => {

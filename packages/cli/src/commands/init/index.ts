@@ -40,7 +40,7 @@ Usage: {program} init [options]
     client: listFlag('Add a client with this name and IP address. May be given more than once.', 'name=address'),
     datacenter: stringFlag('Set the name of the datacenter of a new cluster. Default: dc1.', '', 'name'),
     dir: dirFlag,
-    offline: booleanFlag('Call no server, and leave the tokens of added nodes to "init tokens".'),
+    offline: booleanFlag('Do not contact a server, and leave the tokens of added nodes to "init tokens".'),
   },
   run: async ({ flags, args, io }) => {
     limitArguments(args, 0);
@@ -109,7 +109,7 @@ Usage: {program} init renew [options]
 
   Renews the certificates of the servers and the operator for a year, and prints
   the commands that install them. The keys stay. It calls no server, so it also
-  works after the certificates have expired. Clients renew theirs by themselves.
+  works after the certificates have expired. Clients renew theirs automatically.
 `,
   flags: { dir: dirFlag },
   run: async ({ flags, args, io }) => {

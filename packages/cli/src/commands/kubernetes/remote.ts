@@ -14,7 +14,7 @@ const PLACE = /^(?:(?<namespace>[a-z\d-]+)\/)?(?<name>[a-z\d][a-z\d.-]*)(?::(?<p
 const remoteFlags = {
   kubeconfig: stringFlag('The kubeconfig of the cluster. Default: KUBECONFIG, or ~/.kube/config.'),
   context: stringFlag('The context in the kubeconfig. Default: the current one.'),
-  'release-namespace': stringFlag('The namespace of the Helm release. Default: that of the only one.'),
+  'release-namespace': stringFlag('The namespace of the Helm release. Default: detected if there is only one release.'),
 };
 
 export const doctorCommand = defineCommand({
@@ -39,7 +39,7 @@ Usage: {program} kubernetes explain [options] CALLER SERVICE[:PORT]
 
   Follows a call from a pod or a workload to a Service: the sidecars, the
   endpoints, the routing and the intentions. Both names may begin with
-  NAMESPACE/. Each fault is marked with ! and has its remedies, and the exit
+  NAMESPACE/. Each fault is marked with ! and comes with fixes, and the exit
   code is then 2.
 
       $ {program} kubernetes explain shop/client web
@@ -81,7 +81,7 @@ Usage: {program} kubernetes ui [options]
 `,
   flags: {
     ...remoteFlags,
-    port: integerFlag('Listen at this port of 127.0.0.1, or at any with 0. Default: 8500.', 8500),
+    port: integerFlag('Listen on this port of 127.0.0.1; 0 picks a free port. Default: 8500.', 8500),
     'no-browser': booleanFlag('Only print the address.'),
   },
   handlesSignals: true,

@@ -7,12 +7,12 @@ import type { Io } from '../../framework/io.ts';
 /** The flags for the connection to Consul. The usual flags and the variables `CONSUL_*` are those for Lictor. */
 export const consulFlags = {
   'consul-http-addr': stringFlag(
-    'Where the HTTP API of an agent of Consul is, in the form of -http-addr. Required. The variables CONSUL_* do not apply to it.',
+    'The HTTP address of a Consul agent, in the same format as -http-addr. Required. The variables CONSUL_* do not apply to it.',
     '',
     'address',
   ),
   'consul-token': stringFlag('ACL token for Consul, with the policy global-management and no other.'),
-  'consul-token-file': stringFlag('File that holds that token; wins over -consul-token.'),
+  'consul-token-file': stringFlag('File that contains the Consul token. Overrides -consul-token.'),
   'consul-ca-file': stringFlag("PEM file with the authority that signed the certificate of Consul's agent. Default: this machine's CAs."),
   'consul-client-cert': stringFlag('PEM file with the certificate to present to Consul.'),
   'consul-client-key': stringFlag("PEM file with that certificate's key."),

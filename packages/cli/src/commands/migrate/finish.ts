@@ -17,9 +17,7 @@ Usage: {program} migrate finish -consul-http-addr ADDRESS [options]
 `,
   flags: {
     ...consulFlags,
-    force: booleanFlag(
-      'Finish although both sides have services. Without -consul-http-addr, clean only Lictor, for a Consul that is gone.',
-    ),
+    force: booleanFlag('Finish even if both sides have services. Without -consul-http-addr, clean only Lictor, for a Consul that is gone.'),
   },
   run: async ({ flags, args, io, client }) => {
     limitArguments(args, 0);

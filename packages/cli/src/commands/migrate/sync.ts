@@ -22,7 +22,7 @@ Usage: {program} migrate sync -consul-http-addr ADDRESS [options]
   flags: {
     ...consulFlags,
     'snapshot-index': integerFlag('The index of the restored snapshot, which `consul snapshot save` prints. Required at the first start.'),
-    once: booleanFlag('Copy the present state and end, with 2 if something could not be copied.'),
+    once: booleanFlag('Copy the current state once and exit. The exit code is 2 if something could not be copied.'),
     'log-json': booleanFlag('Write the log as JSON.'),
   },
   handlesSignals: true,

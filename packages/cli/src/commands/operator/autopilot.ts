@@ -58,7 +58,9 @@ Usage: {program} operator autopilot set-config [options]
     'last-contact-threshold': durationFlag(
       'Treat a server as unhealthy if it has not heard from the leader for this long. A new cluster has 200ms.',
     ),
-    'server-stabilization-time': durationFlag('Let a new server vote after it has been healthy for this long. A new cluster has 10s.'),
+    'server-stabilization-time': durationFlag(
+      'Promote a new server to voter after it has been healthy for this long. A new cluster has 10s.',
+    ),
     'redundancy-zone-tag': stringFlag('Store this setting of Consul Enterprise. It has no effect.'),
     'disable-upgrade-migration': booleanFlag('Store this setting of Consul Enterprise. It has no effect.'),
     'upgrade-version-tag': stringFlag('Store this setting of Consul Enterprise. It has no effect.'),

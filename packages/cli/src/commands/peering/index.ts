@@ -94,7 +94,7 @@ export const deleteCommand = defineApiCommand({
   usage: `
 Usage: {program} peering delete [options] -name=PEER
 
-  Ends the trust in a peer at once, and removes the services that were
+  Revokes a peering immediately, and removes the services that were
   imported from it. The peer sees the peering as TERMINATED.
 `,
   flags: { name: nameFlag },

@@ -55,10 +55,7 @@ export const nodeProxyFlags = {
   all: booleanFlag(
     'Run every sidecar and gateway that is registered at the local agent in this one process, and follow the registrations.',
   ),
-  except: listFlag(
-    'With -all, leave the service with this name or the proxy with this ID to another proxy. May be given more than once.',
-    'name',
-  ),
+  except: listFlag('With -all, exclude the service with this name or the proxy with this ID. May be given more than once.', 'name'),
   'token-dir': stringFlag(
     'With -all, take the ACL token of each service from the file SERVICE.token in this folder, if there is one.',
     '',
@@ -69,10 +66,10 @@ export const nodeProxyFlags = {
 /** The flags with which `connect proxy` replaces its process. */
 export const handoverFlags = {
   'handover-timeout': durationFlag(
-    'After SIGUSR2, wait this long for the successor to be ready, and else go on serving. Default: 30s.',
+    'After SIGUSR2, wait this long for the new process to be ready. On timeout, keep serving. Default: 30s.',
     30_000,
   ),
-  'pid-file': stringFlag('Keep the ID of the process that serves in this file. A handover changes it.', '', 'file'),
+  'pid-file': stringFlag('Write the PID of the serving process to this file. A handover updates it.', '', 'file'),
 } as const;
 
 export type ProxyFlagValues = FlagValues<typeof proxyFlags>;

@@ -18,7 +18,7 @@ export const command = defineApiCommand({
   usage: `
 Usage: {program} snapshot save [options] FILE
 
-  Saves all data of the servers as of one moment. FILE appears only after the
+  Saves a point-in-time backup of server state. FILE appears only after the
   snapshot has been verified. The command needs a management token if ACLs are
   enabled.
 

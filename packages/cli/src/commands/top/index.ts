@@ -37,7 +37,7 @@ export const command = defineApiCommand({
 Usage: {program} top [options]
 
   Shows which services call each other, with their rate, errors and latency.
-  Denied calls are red and name their rule. The last line lists the keys.
+  Denied calls are red and name their rule. The last line lists shortcuts.
 
       $ {program} top -service=web -window=15m
 
@@ -50,7 +50,7 @@ Usage: {program} top [options]
     datacenter: serverFlags.datacenter,
     once: booleanFlag('Print the table once, without colors.'),
     service: stringFlag('Show only the calls from and to this service.', '', 'name'),
-    window: durationFlag('Count the calls of this period. Default: 1m.', 60_000),
+    window: durationFlag('Aggregate calls over this time window. Default: 1m.', 60_000),
   },
   run: async ({ flags, args, io, client }) => {
     limitArguments(args, 0);

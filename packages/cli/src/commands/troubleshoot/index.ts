@@ -42,7 +42,7 @@ const adminProxyFlags = {
     '',
     'address',
   ),
-  'proxy-id': stringFlag('Of the proxies of a node proxy, ask the one with this ID.', '', 'id'),
+  'proxy-id': stringFlag('For a node proxy, select the proxy with this ID.', '', 'id'),
 } as const;
 
 export interface AgentFindings {
@@ -79,7 +79,7 @@ Usage: {program} troubleshoot proxy [options]
 
   Examines an Envoy or a built-in proxy on this machine: its certificates, its
   way to one upstream, the health of that upstream, and the intentions. Each
-  fault is marked with ! and has its remedies. The exit code is 0 whenever the
+  fault is marked with ! and comes with fixes. The exit code is 0 whenever the
   proxy has answered.
 
       $ {program} troubleshoot proxy -upstream-envoy-id db

@@ -51,7 +51,7 @@ export function requireFlags<Name extends string>(flags: Readonly<Record<NoInfer
   if (missing !== undefined) throw new CommandFailure(`Missing required '-${missing}' flag`);
 }
 
-export const noMergeFlag = { 'no-merge': booleanFlag('Empty all fields that no flag sets, instead of keeping them.') };
+export const noMergeFlag = { 'no-merge': booleanFlag('Clear all fields that no flag sets, instead of keeping them.') };
 
 /** Whether an update sets the field of a flag: when the flag is given, and with -no-merge always. */
 export function setsField({ flags, given }: Invocation<typeof noMergeFlag>, name: string): boolean {

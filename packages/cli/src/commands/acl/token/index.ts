@@ -173,7 +173,11 @@ Usage: {program} acl token clone [options]
 
       $ {program} acl token clone -accessor-id 6a1253d2
 `,
-  flags: { ...outputFlags, ...accessorFlags, description: stringFlag('Set the description of the clone. Default: that of the original.') },
+  flags: {
+    ...outputFlags,
+    ...accessorFlags,
+    description: stringFlag('Set the description of the clone. Default: the original description.'),
+  },
   run: async (call) => {
     const { flags, client } = call;
     const id = await selectedAccessor(call);

@@ -53,7 +53,7 @@ export const envoyFlags = {
   'prometheus-key-file': stringFlag('Read the key of -prometheus-cert-file from this file.', '', 'file'),
   'prometheus-ca-file': stringFlag('Verify the certificates that scrapers present with the CAs in this file.', '', 'file'),
   'prometheus-ca-path': stringFlag('Verify the certificates that scrapers present with the CAs in this directory.', '', 'directory'),
-  'enable-config-gen-logging': booleanFlag('Log the steps before the start of Envoy to standard error.'),
+  'enable-config-gen-logging': booleanFlag('Log the steps taken before Envoy starts to standard error.'),
   ...tenancyFlags,
 } as const;
 

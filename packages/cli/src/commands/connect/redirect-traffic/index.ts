@@ -15,15 +15,18 @@ import { type Redirection, redirectionScript } from './rules.ts';
 type ProxyPorts = Pick<Redirection, 'inboundPort' | 'outboundPort' | 'excludedInboundPorts'>;
 
 const redirectFlags = {
-  'proxy-uid': stringFlag('Let the connections of this user pass, as which the proxy runs. Required.', '', 'number'),
+  'proxy-uid': stringFlag('Set the user that the proxy runs as. Its connections are not redirected. Required.', '', 'number'),
   'proxy-id': stringFlag('Take the ports from the proxy that is registered with this ID.', '', 'id'),
   'node-name': stringFlag('Find -proxy-id on this node of the catalog instead of at the agent.', '', 'name'),
   'proxy-inbound-port': portFlag('Redirect inbound connections to this port. Required without -proxy-id.'),
   'proxy-outbound-port': portFlag('Redirect outbound connections to this port. Default: 15001.'),
-  'exclude-inbound-port': listFlag('Let inbound connections to this port or range pass. May be given more than once.', 'port'),
-  'exclude-outbound-port': listFlag('Let outbound connections to this port or range pass. May be given more than once.', 'port'),
-  'exclude-outbound-cidr': listFlag('Let outbound connections to this address or network pass. May be given more than once.', 'cidr'),
-  'exclude-uid': listFlag('Let outbound connections of this user pass. May be given more than once.', 'number'),
+  'exclude-inbound-port': listFlag('Do not redirect inbound connections to this port or range. May be given more than once.', 'port'),
+  'exclude-outbound-port': listFlag('Do not redirect outbound connections to this port or range. May be given more than once.', 'port'),
+  'exclude-outbound-cidr': listFlag(
+    'Do not redirect outbound connections to this address or network. May be given more than once.',
+    'cidr',
+  ),
+  'exclude-uid': listFlag('Do not redirect outbound connections from this user. May be given more than once.', 'number'),
   'consul-dns-ip': stringFlag('Send DNS queries to this address.', '', 'ip'),
   'consul-dns-port': portFlag('Send only the DNS queries for -consul-dns-ip, by default 127.0.0.1, to this port of it.'),
   'all-dns': booleanFlag("With -consul-dns-port, also send the queries for other addresses there, except those of the proxy's user."),
