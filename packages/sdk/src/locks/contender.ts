@@ -71,7 +71,8 @@ export class Contender {
     const released = new AbortController();
     const lost = new AbortController();
     this.#holding = { session, released };
-    void this.#monitor(session.id, check, released.signal).then(() => lost.abort(new LockError('not-held', KINDS[this.#kind].lossMessage)));
+    const stop = AbortSignal.any([released.signal, session.lost]);
+    void this.#monitor(session.id, check, stop).then(() => lost.abort(new LockError('not-held', KINDS[this.#kind].lossMessage)));
     return lost.signal;
   }
 

@@ -1,13 +1,17 @@
-import { sleep } from '@lictor/base';
+import { sleep, type Timer } from '@lictor/base';
 import { formatDuration, parseDuration } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import type { SessionDefinition } from '../endpoints/session.ts';
 
 const RETRY_MS = 1_000;
+/** Servers end a session twice its TTL after the last renewal. Its holder gives up earlier, and so has time to stop its work. */
+const TTLS_UNTIL_LOST = 1.5;
 
 /** A session that is renewed at half its TTL until it is ended or lost. */
 export class HeldSession {
   readonly id: string;
+  /** Is aborted when the session is gone, or is about to expire because its renewals fail. */
+  readonly lost: AbortSignal;
   readonly #client: LictorClient;
   readonly #ended = new AbortController();
   readonly #renewing: Promise<void>;
@@ -15,6 +19,7 @@ export class HeldSession {
   private constructor(client: LictorClient, id: string, ttlMs: number) {
     this.#client = client;
     this.id = id;
+    this.lost = this.#ended.signal;
     this.#renewing = this.#renew(ttlMs);
   }
 
@@ -35,20 +40,24 @@ export class HeldSession {
     const { signal } = this.#ended;
     let ttlMs = initialTtlMs;
     let pauseMs = ttlMs / 2;
-    let renewedAtMs = clock.monotonic();
-    while (clock.monotonic() - renewedAtMs <= ttlMs) {
+    // The timer also ends a renewal that hangs, as it does in a network that drops all packets.
+    const expireAfter = (delayMs: number): Timer => clock.setTimer(delayMs, () => this.#ended.abort());
+    let expiry = expireAfter(ttlMs * TTLS_UNTIL_LOST);
+    while (!signal.aborted) {
       try {
         await sleep(clock, pauseMs, signal);
+        const sentMs = clock.monotonic();
         const renewed = await session.renew(this.id, { signal });
-        // The session does not exist any more. The monitor of the key reports the lost lock.
-        if (renewed === undefined) return;
+        if (renewed === undefined) break;
         ttlMs = parseDuration(renewed.TTL) || ttlMs;
         pauseMs = ttlMs / 2;
-        renewedAtMs = clock.monotonic();
+        expiry.cancel();
+        expiry = expireAfter(sentMs + ttlMs * TTLS_UNTIL_LOST - clock.monotonic());
       } catch {
-        if (signal.aborted) return;
         pauseMs = RETRY_MS;
       }
     }
+    expiry.cancel();
+    this.#ended.abort();
   }
 }

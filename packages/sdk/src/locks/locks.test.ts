@@ -1,3 +1,4 @@
+import { FakeClock } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createClient, type LictorClient } from '../client.ts';
@@ -29,6 +30,18 @@ describe('a lock', () => {
     expect(server.sessions.size).toBe(0);
     await lock.destroy();
     expect(server.entries.size).toBe(0);
+  });
+
+  it('is lost before its session expires when renewals hang', async () => {
+    const clock = new FakeClock();
+    await client.close();
+    client = createClient({ address: server.address, clock });
+    const lost = await new Lock(client, { key: 'k', sessionTtlMs: 10_000 }).acquire();
+    server.fallSilent();
+    await clock.advance(14_000);
+    expect(lost?.aborted).toBe(false);
+    await clock.advance(1000);
+    await expect.poll(() => lost?.reason).toMatchObject({ message: 'Lock lost' });
   });
 
   it('waits until the holder has released it', async () => {

@@ -16,6 +16,8 @@ export interface KvServer extends TestServer {
   readonly sessions: ReadonlySet<string>;
   /** Ends a session as a failed node does: its locks are released at once, without a lock-delay. */
   invalidate(session: string): void;
+  /** Leaves all later requests unanswered, as a network does that drops their packets. */
+  fallSilent(): void;
 }
 
 /**
@@ -24,8 +26,15 @@ export interface KvServer extends TestServer {
  */
 export async function startKvServer(): Promise<KvServer> {
   const store = new Store();
-  const server = await startServer((request, response) => respond(store, request, response));
-  return { ...server, entries: store.entries, sessions: store.sessions, invalidate: (session) => store.invalidate(session) };
+  let isSilent = false;
+  const server = await startServer((request, response) => (isSilent ? undefined : respond(store, request, response)));
+  return {
+    ...server,
+    entries: store.entries,
+    sessions: store.sessions,
+    invalidate: (session) => store.invalidate(session),
+    fallSilent: () => void (isSilent = true),
+  };
 }
 
 class Store {
