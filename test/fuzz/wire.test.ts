@@ -132,12 +132,13 @@ describe('mutated tunnel frames', () => {
         };
         const events: TunnelEvents = {
           onOpen: () => serve(tunnel.accept()),
+          onAccept: serve,
           onIdle: () => undefined,
           onRetire: () => undefined,
           onClosed: (error) => closed.push(error),
         };
         const tunnel: TunnelConnection = new TunnelConnection(socket as unknown as TLSSocket, role, events, new FakeClock());
-        if (role === 'caller') serve(tunnel.open('db'));
+        if (role === 'caller') tunnel.open('db');
         for (let at = 0, turn = 0; at < bytes.length; turn++) {
           const size = sizes[turn % sizes.length] ?? 1;
           socket.push(Buffer.from(bytes.subarray(at, at + size)));

@@ -16,7 +16,15 @@ export { isLinkLocal } from './network/link-local.ts';
 export { type ListenTarget, startListening } from './network/listen.ts';
 export { refusedCertificateOf } from './network/refused-certificate.ts';
 export { lookupHost, lookupWith, preferIpv4, resolveHost, resolveHostNow } from './network/resolve.ts';
-export { bindToAsyncContext, listenerHandleOf, plainSocketOf, type ReadHandle, readInto } from './node-internals/handles.ts';
+export {
+  bindToAsyncContext,
+  isReset,
+  listenerHandleOf,
+  plainSocketOf,
+  type ReadHandle,
+  readInto,
+  resetSocket,
+} from './node-internals/handles.ts';
 export { loadOriginalDestination, type OriginalDestination, type ReadOriginalDestination } from './original-destination.ts';
 export { forwardThrough, requestOutside, tunnelThrough } from './outside-request.ts';
 export { PROFILE_NAMES, ProfileError, type ProfileName, takeProfile } from './profiles.ts';

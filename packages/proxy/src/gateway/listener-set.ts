@@ -21,8 +21,6 @@ interface GatewayListenerDeps {
   reasonToRefuse(openConnections: number): string | undefined;
 }
 
-const KEEP_ALIVE_MS = 30_000;
-
 /** One address of a gateway or an exposed path, with the connections that it has accepted. */
 class GatewayListener {
   readonly #deps: GatewayListenerDeps;
@@ -36,9 +34,7 @@ class GatewayListener {
   constructor(plan: ListenerPlan, deps: GatewayListenerDeps) {
     this.#plan = plan;
     this.#deps = deps;
-    // Keep-alive probes free the connections of clients that have vanished.
-    const options = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
-    this.#server = createServer(options, (socket) => this.#accept(socket));
+    this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 
   report(): ListenerReport {

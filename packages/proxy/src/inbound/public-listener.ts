@@ -18,7 +18,7 @@ import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { allClosed, type ListenerAddress, type ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { refuseTunnel } from '../tunnel/connection.ts';
-import { LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { FIRST_TUNNEL_PROTOCOL, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 import { CalleeLanes } from './callee-lanes.ts';
 import { callerOf, type ListenerContext, serveInbound } from './serve.ts';
 import { serveLane, serveTunnel, type TunnelContext, type TunnelServer } from './tunnel-server.ts';
@@ -146,7 +146,9 @@ export class PublicListener {
    */
   #chooseProtocol(offer: readonly string[]): string | undefined {
     const { http } = this.#context;
-    const preferred = [LANE_PROTOCOL, TUNNEL_PROTOCOL, ...(http.isEnabled ? [] : [ADMISSION_PROTOCOL]), http.alpn, 'http/1.1'];
+    // An older sidecar that asks for a tunnel offers no other protocol that an HTTP service could choose.
+    const admits = !http.isEnabled || offer.includes(FIRST_TUNNEL_PROTOCOL);
+    const preferred = [LANE_PROTOCOL, TUNNEL_PROTOCOL, ...(admits ? [ADMISSION_PROTOCOL] : []), http.alpn, 'http/1.1'];
     return preferred.find((protocol) => offer.includes(protocol)) ?? applicationProtocols(offer)[0];
   }
 
@@ -174,7 +176,6 @@ export class PublicListener {
   }
 
   #keep(serve: typeof serveTunnel, socket: TLSSocket, peer: AuthenticatedPeer): void {
-    socket.allowHalfOpen = true;
     const tunnel = serve(socket, peer, this.#context, () => this.#tunnels.delete(tunnel));
     this.#tunnels.add(tunnel);
     // The handshake began before the drain, so the caller has not been told yet.

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { joinHostPort } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import type { Decision, EdgeTally } from '@lictor/mesh/internal';
 import {
   type AuthenticatedPeer,
@@ -143,7 +144,7 @@ function serveAllowed(request: InboundRequest, context: InboundContext, report: 
     }
     const end = request.accept();
     if (end === undefined) {
-      socket.destroy();
+      resetSocket(socket);
       onClosed(new Error('peer closed'));
       return;
     }

@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '@lictor/base';
+import type { Clock, Timer } from '@lictor/base';
 import { type Refusal, REFUSAL, StreamFailure } from '@lictor/traffic/internal';
 import {
   decodeLaneOffer,
@@ -20,7 +20,7 @@ export interface TunnelEvents {
   /** Callee only: the peer requests a stream to this service. Answer with `accept` or `refuse`. */
   onOpen?(service: string): void;
   /** Caller only: the answer to `open`. */
-  onAccept?(offer: LaneOffer | undefined): void;
+  onAccept?(stream: TunnelStream, offer: LaneOffer | undefined): void;
   onRefuse?(refusal: Refusal): void;
   /** The stream has finished in both directions, and the connection can carry another one. */
   onIdle?(): void;
@@ -35,11 +35,8 @@ type State = 'idle' | 'opening' | 'streaming' | 'closed';
 
 /** How long the connection stays open after a refusal, so that the peer can read the reason. */
 const LINGER_MS = 2000;
-/**
- * The `accept` frame is delayed this long, so that it can share a write with the application's first bytes. The delay does not hold up the
- * caller's request, which is sent without waiting for the frame.
- */
-const ACCEPT_DELAY_MS = 1;
+/** How long a slow peer may take to make room for the bytes before a `reset`. */
+const FLUSH_MS = 30_000;
 
 /** One mTLS connection that carries streams one after another, for both sides. Only the caller may open streams. */
 export class TunnelConnection {
@@ -79,21 +76,18 @@ export class TunnelConnection {
   }
 
   /**
-   * Caller: requests a stream. Bytes may be written to it at once; they are lost when the stream is refused. The answer is `onAccept`,
-   * `onRefuse` or `onClosed`.
+   * Caller: requests a stream. The answer is `onAccept`, `onRefuse` or `onClosed`. The stream exists only once it is accepted, so a caller
+   * that gets no answer has sent none of its bytes, and can safely try another instance.
    */
-  open(service: string): TunnelStream {
+  open(service: string): void {
     this.#state = 'opening';
-    this.wire.writeFrameLater(encodeFrame(FRAME.open, service), afterNextPoll);
-    return this.#createStream();
+    this.wire.writeFrame(encodeFrame(FRAME.open, service));
   }
 
   /** Callee: accepts the stream that `onOpen` announced. */
   accept(offer?: LaneOffer): TunnelStream {
-    const stream = this.#stream ?? this.#createStream();
-    this.#state = 'streaming';
-    this.wire.writeFrameLater(encodeAccept(offer), (flush) => void this.#clock.setTimer(ACCEPT_DELAY_MS, flush));
-    return stream;
+    this.wire.writeFrame(encodeAccept(offer));
+    return this.#createStream();
   }
 
   /** Refuses a stream with a reason, then closes the connection. Frames that the caller has sent already are read and dropped. */
@@ -112,12 +106,19 @@ export class TunnelConnection {
     this.#close(undefined);
   }
 
+  /** Closes the connection without waiting for the peer. The kernel still delivers the last stream to a peer that is only slow to read it. */
+  abandon(): void {
+    this.end();
+    this.socket.destroySoon();
+  }
+
   destroy(): void {
     this.socket.destroy();
     this.#close(undefined);
   }
 
   #createStream(): TunnelStream {
+    this.#state = 'streaming';
     this.#stream = new TunnelStream(this.wire, {
       finished: () => this.#onStreamFinished(),
       reset: (refusal) => this.#reset(refusal),
@@ -144,18 +145,18 @@ export class TunnelConnection {
     this.#state = 'closed';
     this.wire.writeFrame(frame);
     this.wire.close();
-    const timer = this.#clock.setTimer(LINGER_MS, () => this.socket.destroy());
+    const destroyAfter = (delayMs: number): Timer => this.#clock.setTimer(delayMs, () => this.socket.destroy());
+    let timer = destroyAfter(FLUSH_MS);
+    this.socket.once('finish', () => {
+      timer.cancel();
+      timer = destroyAfter(LINGER_MS);
+    });
     this.socket.once('close', () => timer.cancel());
     this.#events.onClosed?.();
   }
 
-  /** Whether the peer may send a stream's bytes. A caller may send them before its `open` is answered. */
-  get #isFlowing(): boolean {
-    return this.#state === 'streaming' || (this.#state === 'opening' && this.#role === 'callee');
-  }
-
   #onData(piece: Buffer): void {
-    if (this.#isFlowing && this.#stream !== undefined) this.#stream.received(piece);
+    if (this.#stream !== undefined) this.#stream.received(piece);
     else if (this.#state !== 'closed') throw new FrameError('data outside a stream');
   }
 
@@ -165,23 +166,21 @@ export class TunnelConnection {
       case FRAME.open:
         this.#expect(this.#role === 'callee' && this.#state === 'idle', 'open');
         this.#state = 'opening';
-        this.#createStream();
         this.#events.onOpen?.(payload.toString('utf8'));
         return;
       case FRAME.accept:
         this.#expect(this.#role === 'caller' && this.#state === 'opening', 'accept');
-        this.#state = 'streaming';
-        this.#events.onAccept?.(decodeLaneOffer(payload));
+        this.#events.onAccept?.(this.#createStream(), decodeLaneOffer(payload));
         return;
       case FRAME.refuse:
         this.#refused(decodeRefusal(payload));
         return;
       case FRAME.finish:
-        this.#expect(this.#isFlowing, 'finish');
+        this.#expect(this.#state === 'streaming', 'finish');
         this.#stream?.peerFinished();
         return;
       case FRAME.reset:
-        this.#expect(this.#isFlowing, 'reset');
+        // The stream may have ended here already, when the peer's `reset` has crossed our `finish`.
         this.#stream?.fail(new StreamFailure(decodeRefusal(payload)));
         this.destroy();
         return;
@@ -218,9 +217,4 @@ export class TunnelConnection {
 /** Refuses the certificate of a tunnel's peer, and tells it the reason. */
 export function refuseTunnel(socket: TLSSocket, role: 'caller' | 'callee', reason: string, clock: Clock): void {
   new TunnelConnection(socket, role, {}, clock).refuse({ code: REFUSAL.unauthenticated, reason });
-}
-
-/** Waits until sockets have been polled once more, so that the `open` frame is sent with the first bytes of an application that speaks first. */
-function afterNextPoll(flush: () => void): void {
-  setImmediate(() => setImmediate(flush));
 }

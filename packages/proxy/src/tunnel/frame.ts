@@ -1,14 +1,20 @@
 import { REFUSAL, type Refusal } from '@lictor/traffic/internal';
 
 /**
- * Frames of a pooled tunnel (ALPN `lictor-tunnel/1`): an idle mTLS connection between two sidecars carries one application
+ * Frames of a pooled tunnel (ALPN `lictor-tunnel/2`): an idle mTLS connection between two sidecars carries one application
  * stream after another. Flow control is TCP's, since there is one stream at a time.
  *
  * ```
  *   type (1 byte)  payload length (3 bytes, big endian)  payload
  * ```
  */
-export const TUNNEL_PROTOCOL = 'lictor-tunnel/1';
+export const TUNNEL_PROTOCOL = 'lictor-tunnel/2';
+/**
+ * The first version has the same frames. Its callers send data before `accept`, and send it again to another instance when the `accept` is
+ * lost. A caller therefore still uses it with older callees, but a callee never agrees to it.
+ */
+export const FIRST_TUNNEL_PROTOCOL = 'lictor-tunnel/1';
+export const TUNNEL_OFFER: readonly string[] = [TUNNEL_PROTOCOL, FIRST_TUNNEL_PROTOCOL];
 /** The ALPN name of a lane, which has frames of the same form. */
 export const LANE_PROTOCOL = 'lictor-lane/1';
 

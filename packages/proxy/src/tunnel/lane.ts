@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net';
-import { Outbox } from '@lictor/traffic/internal';
-import { readFrames } from './frame-socket.ts';
+import { attachSocket, Outbox } from '@lictor/traffic/internal';
 import {
   asFrameError,
   encodeHeader,
@@ -79,7 +78,7 @@ export class Lane {
       onData: () => refuse('data frame in a lane'),
       onControl: (type, payload) => this.#onFrame(type, payload),
     });
-    readFrames(socket, { onChunk: (chunk) => this.#read(chunk), onEnd: () => this.end(), onClose: (error) => this.#close(error) });
+    attachSocket(socket, { onData: (chunk) => this.#read(chunk), onFinish: () => this.end(), onClosed: (error) => this.#close(error) });
   }
 
   /** Whether the peer reads too slowly. Streams then use their own connections, which keeps the lane's queue short. */

@@ -10,18 +10,12 @@ export interface StreamOwner {
 }
 
 const FINISH = encodeFrame(FRAME.finish);
-/** Bytes that are buffered until a handler reads the stream. The connection is paused beyond that. */
-const EARLY_BYTES = 64 * 1024;
 
-/** The stream that a tunnel carries at present, as one end of a relay. */
+/** The stream that a tunnel carries at present, as one end of a relay. It buffers nothing, so it must be attached as soon as it exists. */
 export class TunnelStream implements ByteEnd {
   readonly #wire: TunnelWire;
   readonly #owner: StreamOwner;
   #handler: EndHandler | undefined;
-  /** Data that arrived before the relay resumed this end. */
-  #early: Buffer[] = [];
-  #earlyBytes = 0;
-  #earlyDelivered = false;
   #sentFinish = false;
   #receivedFinish = false;
   #closed = false;
@@ -33,7 +27,6 @@ export class TunnelStream implements ByteEnd {
 
   attach(handler: EndHandler): void {
     this.#handler = handler;
-    if (this.#closed) process.nextTick(() => handler.onClosed(new Error('tunnel closed by peer')));
   }
 
   write(chunk: Buffer): boolean {
@@ -59,9 +52,7 @@ export class TunnelStream implements ByteEnd {
   }
 
   resume(): void {
-    if (this.#closed) return;
-    this.#deliverEarly();
-    this.#wire.resume();
+    if (!this.#closed) this.#wire.resume();
   }
 
   // The tunnel's connection calls the following methods.
@@ -69,13 +60,7 @@ export class TunnelStream implements ByteEnd {
   /** @throws FrameError */
   received(piece: Buffer): void {
     if (this.#receivedFinish) throw new FrameError('data after finish');
-    if (this.#handler !== undefined && this.#earlyDelivered) {
-      this.#handler.onData(piece);
-      return;
-    }
-    this.#early.push(Buffer.from(piece));
-    this.#earlyBytes += piece.length;
-    if (this.#earlyBytes >= EARLY_BYTES) this.#wire.pause();
+    this.#handler?.onData(piece);
   }
 
   drained(): void {
@@ -86,8 +71,7 @@ export class TunnelStream implements ByteEnd {
   peerFinished(): void {
     if (this.#receivedFinish) throw new FrameError('second finish');
     this.#receivedFinish = true;
-    if (this.#handler === undefined || !this.#earlyDelivered) return;
-    this.#handler.onFinish();
+    this.#handler?.onFinish();
     this.#closeIfFinished();
   }
 
@@ -96,19 +80,6 @@ export class TunnelStream implements ByteEnd {
     if (this.#closed) return;
     this.#closed = true;
     this.#handler?.onClosed(error);
-  }
-
-  /** Called by `resume`, because both ends of the relay are attached by then. */
-  #deliverEarly(): void {
-    const handler = this.#handler;
-    if (handler === undefined || this.#earlyDelivered) return;
-    this.#earlyDelivered = true;
-    const early = this.#early;
-    this.#early = [];
-    for (const piece of early) handler.onData(piece);
-    if (!this.#receivedFinish) return;
-    handler.onFinish();
-    this.#closeIfFinished();
   }
 
   #closeIfFinished(): void {

@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net';
-import { Outbox } from '@lictor/traffic/internal';
-import { readFrames } from './frame-socket.ts';
+import { attachSocket, Outbox } from '@lictor/traffic/internal';
 import {
   asFrameError,
   encodeHeader,
@@ -49,13 +48,13 @@ export class TunnelWire implements LaneStream {
     this.#sender = new LaneSender(this.#outbox);
     const decoder = new FrameDecoder(events);
     this.#receiver = new LaneReceiver({ decode: (chunk) => this.#decode(decoder, chunk), deliver: (piece) => this.#deliver(piece) });
-    readFrames(socket, {
-      onChunk: (chunk) => this.#read(chunk),
-      onEnd: () => {
+    attachSocket(socket, {
+      onData: (chunk) => this.#read(chunk),
+      onFinish: () => {
         this.#hasPeerEnded = true;
         this.#settle();
       },
-      onClose: (error) => events.onEnd(error),
+      onClosed: (error) => events.onEnd(error),
     });
   }
 
@@ -86,12 +85,6 @@ export class TunnelWire implements LaneStream {
     if (this.#isCutOff) return;
     this.#sender.leave();
     this.#outbox.write(frame);
-  }
-
-  /** Delays a frame so that it can share a write with the next one. `schedule` sets when it is sent at the latest. */
-  writeFrameLater(frame: Buffer, schedule: (flush: () => void) => void): void {
-    this.#sender.leave();
-    this.#outbox.writeLater(frame, schedule);
   }
 
   pause(): void {

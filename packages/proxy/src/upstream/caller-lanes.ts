@@ -1,6 +1,6 @@
 import type { Clock } from '@lictor/base';
 import type { AuthenticatedPeer, Handshake, Host, TlsTransport } from '@lictor/traffic/internal';
-import { type LaneOffer, LANE_PROTOCOL, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { type LaneOffer, LANE_PROTOCOL, TUNNEL_OFFER } from '../tunnel/frame.ts';
 import { Lane } from '../tunnel/lane.ts';
 import { LoadGauge } from '../tunnel/load-gauge.ts';
 import type { TunnelWire } from '../tunnel/wire.ts';
@@ -65,7 +65,7 @@ export class CallerLanes {
     if (group.lane !== undefined || group.tickets.size === 0 || nowMs < group.nextDialMs) return;
     group.nextDialMs = nowMs + REDIAL_MS;
     // Behind a mesh gateway, the connection may reach an older sidecar. That one takes it for a tunnel, which closes without an error.
-    this.#transport.handshake(host, [LANE_PROTOCOL, TUNNEL_PROTOCOL], host.connectTimeoutMs, (outcome) => {
+    this.#transport.handshake(host, [LANE_PROTOCOL, ...TUNNEL_OFFER], host.connectTimeoutMs, (outcome) => {
       if ('kind' in outcome) return void (outcome.kind === 'wrong-identity' && outcome.socket.destroy());
       if (outcome.socket.alpnProtocol === LANE_PROTOCOL) this.#awaitHello(outcome, host);
       else outcome.socket.destroySoon();

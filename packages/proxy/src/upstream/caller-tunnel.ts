@@ -7,6 +7,8 @@ import type { CallerLanes } from './caller-lanes.ts';
 /** Receives a tunnel's events. The pool implements it. */
 export interface CallerTunnelOwner {
   idle(tunnel: CallerTunnel): void;
+  /** The tunnel has not answered `open`. */
+  silent(tunnel: CallerTunnel): void;
   closed(tunnel: CallerTunnel): void;
 }
 
@@ -16,8 +18,8 @@ export interface CallerTunnelDeps {
   readonly lanes: CallerLanes;
 }
 
-/** Gets the answer to `open`, which is no refusal when the stream is accepted. */
-type OpenHandler = (refusal?: Refusal) => void;
+/** Gets the answer to `open`. The refusal is `stale` when the tunnel has closed or stayed silent, which says nothing about the instance. */
+type OpenHandler = (answer: TunnelStream | Refusal) => void;
 
 /** The caller's side of one tunnel. */
 export class CallerTunnel {
@@ -30,6 +32,7 @@ export class CallerTunnel {
   readonly generation: number;
   readonly #connection: TunnelConnection;
   readonly #clock: Clock;
+  readonly #pool: CallerTunnelOwner;
   #pending: OpenHandler | undefined;
   #leaveGroup: (() => void) | undefined;
 
@@ -38,14 +41,15 @@ export class CallerTunnel {
     this.peer = peer;
     this.generation = generation;
     this.#clock = clock;
+    this.#pool = pool;
     this.authenticatedMs = clock.now();
     this.#connection = new TunnelConnection(
       socket,
       'caller',
       {
-        onAccept: (offer) => {
+        onAccept: (stream, offer) => {
           if (offer !== undefined) this.#leaveGroup ??= lanes.add(this.#connection.wire, offer, host, peer);
-          this.#pending?.();
+          this.#pending?.(stream);
         },
         onRefuse: (refusal) => this.#pending?.(refusal),
         onIdle: () => pool.idle(this),
@@ -66,21 +70,23 @@ export class CallerTunnel {
     return this.#connection.isRetired;
   }
 
-  /**
-   * Opens a stream, which can be written to at once. The handler is called once. When `timeoutMs` passes without an answer, the stream
-   * is refused and the tunnel is destroyed.
-   */
-  open(service: string, timeoutMs: number, handler: OpenHandler): TunnelStream {
+  /** Opens a stream, and calls the handler once. When `timeoutMs` passes without an answer, the tunnel is closed. */
+  open(service: string, timeoutMs: number, handler: OpenHandler): void {
     const timer = this.#clock.setTimer(timeoutMs, () => {
-      this.#pending?.({ code: REFUSAL.unavailable, reason: `no answer within ${Math.round(timeoutMs)} ms` });
-      this.#connection.destroy();
+      this.#pool.silent(this);
+      this.#pending?.({ code: REFUSAL.stale, reason: `no answer within ${Math.round(timeoutMs)} ms` });
+      this.abandon();
     });
-    this.#pending = (refusal) => {
+    this.#pending = (answer) => {
       this.#pending = undefined;
       timer.cancel();
-      handler(refusal);
+      handler(answer);
     };
-    return this.#connection.open(service);
+    this.#connection.open(service);
+  }
+
+  abandon(): void {
+    this.#connection.abandon();
   }
 
   end(): void {

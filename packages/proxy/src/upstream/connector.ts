@@ -1,6 +1,8 @@
+import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
 import {
   type AuthenticatedPeer,
+  type ByteEnd,
   type ClusterName,
   type Dialer,
   type DialFailure,
@@ -16,11 +18,10 @@ import {
 } from '@lictor/traffic/internal';
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import { refuseTunnel } from '../tunnel/connection.ts';
-import { TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { TUNNEL_OFFER } from '../tunnel/frame.ts';
 import type { CallerLanes } from './caller-lanes.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
 import type { TunnelPool } from './tunnel-pool.ts';
-import type { UpstreamEnd } from './upstream-end.ts';
 
 export interface ConnectorDeps {
   readonly clock: Clock;
@@ -31,6 +32,7 @@ export interface ConnectorDeps {
 
 /** A stream that an instance has accepted. */
 export interface AcceptedStream {
+  readonly end: ByteEnd;
   readonly peer: AuthenticatedPeer;
   /** Wall-clock time at which the peer's certificate was checked. */
   readonly authenticatedMs: number;
@@ -40,6 +42,12 @@ export interface AcceptedStream {
 type AttemptDone = (outcome: { readonly connection: AcceptedStream } | Refusal) => void;
 
 const ABANDONED: Refusal = { code: REFUSAL.reset, reason: 'the application has disconnected' };
+/**
+ * A pooled tunnel gets this share of an attempt's time, up to a limit. The rest is for a new connection, which needs three round trips where
+ * the pooled tunnel needs one.
+ */
+const POOLED_SHARE = 1 / 4;
+const MAX_POOLED_MS = 1250;
 
 /**
  * Connects one of the application's streams to the host that the load balancer has picked. It uses a pooled tunnel or a new one, or a TLS
@@ -47,14 +55,11 @@ const ABANDONED: Refusal = { code: REFUSAL.reset, reason: 'the application has d
  */
 export class Connector implements Dialer<AcceptedStream> {
   readonly timeoutMs: number | undefined;
-  readonly #end: UpstreamEnd;
   readonly #counted: CountedStream;
   readonly #deps: ConnectorDeps;
 
-  /** @param end The far end of the application's connection, already attached */
-  constructor(end: UpstreamEnd, counted: CountedStream, timeoutMs: number | undefined, deps: ConnectorDeps) {
+  constructor(counted: CountedStream, timeoutMs: number | undefined, deps: ConnectorDeps) {
     this.timeoutMs = timeoutMs;
-    this.#end = end;
     this.#counted = counted;
     this.#deps = deps;
   }
@@ -64,62 +69,56 @@ export class Connector implements Dialer<AcceptedStream> {
   }
 
   dialHost(host: Host, timeoutMs: number, done: AttemptDone): void {
-    const { pool, transport } = this.#deps;
+    const { clock, pool } = this.#deps;
     const pooled = pool.take(host.key);
-    if (pooled !== undefined) {
-      // A pooled tunnel may have closed or outlived its credentials. That is no failure of the host, so the same host is dialled again.
-      return this.#openStream(pooled, host, timeoutMs, (outcome) =>
-        'code' in outcome && outcome.code === REFUSAL.stale ? this.dialHost(host, timeoutMs, done) : done(outcome),
-      );
-    }
-    transport.handshake(host, [TUNNEL_PROTOCOL], timeoutMs, (outcome) => {
-      if ('kind' in outcome) return done(this.#refusalOf(outcome));
-      if (outcome.socket.alpnProtocol === TUNNEL_PROTOCOL) this.#useTunnel(outcome, host, timeoutMs, done);
-      else this.#useConnection(outcome, host, timeoutMs, done);
+    if (pooled === undefined) return this.#connect(host, timeoutMs, done);
+    const pooledMs = Math.min(timeoutMs * POOLED_SHARE, MAX_POOLED_MS);
+    const startedMs = clock.monotonic();
+    this.#openStream(pooled, host, pooledMs, (outcome) => {
+      if (!('code' in outcome) || outcome.code !== REFUSAL.stale) return done(outcome);
+      // A pooled tunnel may be dead or have outlived its credentials. That is no failure of the host, so the same host is dialled again.
+      this.#connect(host, timeoutMs - Math.min(clock.monotonic() - startedMs, pooledMs), done);
     });
   }
 
-  /** There is nothing to discard: a dial is cancelled only when the `UpstreamEnd` has closed, which has closed its connection too. */
-  discard(): void {}
+  discard({ end }: AcceptedStream): void {
+    end.abort(ABANDONED);
+  }
 
-  #useTunnel(handshake: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
-    const tunnel = new CallerTunnel(handshake, host, this.#deps);
-    if (!this.#end.isClosed) return this.#openStream(tunnel, host, timeoutMs, done);
-    this.#deps.pool.idle(tunnel);
-    done(ABANDONED);
+  #connect(host: Host, timeoutMs: number, done: AttemptDone): void {
+    this.#deps.transport.handshake(host, TUNNEL_OFFER, timeoutMs, (outcome) => {
+      if ('kind' in outcome) done(this.#refusalOf(outcome));
+      else if (isTunnel(outcome.socket)) this.#openStream(new CallerTunnel(outcome, host, this.#deps), host, timeoutMs, done);
+      else this.#useConnection(outcome, host, timeoutMs, done);
+    });
   }
 
   #useConnection({ socket, peer }: Handshake, host: Host, timeoutMs: number, done: AttemptDone): void {
     const { clock } = this.#deps;
     readAdmission(socket, timeoutMs, clock, (refusal) => {
-      if (refusal !== undefined) return done(refusedBy(host.instance, refusal));
-      if (this.#end.isClosed) {
-        socket.destroy();
-        return done(ABANDONED);
-      }
-      this.#end.tryTarget(new SocketEnd(socket.pause()));
-      done({ connection: { peer, authenticatedMs: clock.now(), transport: 'tls' } });
+      if (refusal !== undefined) done(refusedBy(host.instance, refusal));
+      else done({ connection: { end: new SocketEnd(socket), peer, authenticatedMs: clock.now(), transport: 'tls' } });
     });
   }
 
-  /** Opens the stream in a tunnel. A refused stream has delivered no byte to the destination, so another instance may be tried. */
   #openStream(tunnel: CallerTunnel, { instance }: Host, timeoutMs: number, done: AttemptDone): void {
     const { peer, authenticatedMs } = tunnel;
     // Older proxies compare the service name case-sensitively, so it is spelled as in their certificate.
-    const stream = tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, (refusal) => {
-      if (refusal === undefined) done({ connection: { peer, authenticatedMs, transport: 'tunnel' } });
-      else if (this.#end.isClosed) done(ABANDONED);
-      else done(refusedBy(instance, refusal.code === REFUSAL.reset ? unavailable(refusal.reason) : refusal));
-    });
-    this.#end.tryTarget(stream);
+    tunnel.open(peer.id.kind === 'service' ? peer.id.service : instance.service, timeoutMs, (answer) =>
+      done('code' in answer ? refusedBy(instance, answer) : { connection: { end: answer, peer, authenticatedMs, transport: 'tunnel' } }),
+    );
   }
 
   /** Converts a failed handshake to a refusal. A sidecar with the wrong identity is sent the reason, because its operator has to fix it. */
   #refusalOf(failure: DialFailure): Refusal {
     if (failure.kind === 'wrong-identity') {
-      if (failure.socket.alpnProtocol === TUNNEL_PROTOCOL) refuseTunnel(failure.socket, 'caller', failure.reason, this.#deps.clock);
+      if (isTunnel(failure.socket)) refuseTunnel(failure.socket, 'caller', failure.reason, this.#deps.clock);
       else failure.socket.destroy();
     }
     return unavailable(failure.reason);
   }
+}
+
+function isTunnel({ alpnProtocol }: TLSSocket): boolean {
+  return TUNNEL_OFFER.includes(alpnProtocol || '');
 }

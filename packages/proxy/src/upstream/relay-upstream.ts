@@ -8,7 +8,7 @@ import {
   REFUSAL,
   type Refusal,
   relay,
-  type Relay,
+  type RelayCounters,
   SocketEnd,
   StreamFailure,
   type StreamRegistry,
@@ -18,7 +18,6 @@ import { type AccessLog, startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import { type AcceptedStream, Connector, type ConnectorDeps } from './connector.ts';
-import { UpstreamEnd } from './upstream-end.ts';
 
 /** What the application's connections to one upstream need. */
 export interface UpstreamContext extends ConnectorDeps {
@@ -43,7 +42,8 @@ export interface RelayOptions {
 }
 
 /**
- * Connects one of the application's TCP streams to an instance, and relays it.
+ * Connects one of the application's TCP streams to an instance, and relays it. Its bytes stay in the socket until an instance has accepted
+ * the stream, so they reach at most one instance.
  * @param upstream Undefined while the instances are not known
  */
 export function relayUpstream(socket: Socket, upstream: DialTarget | undefined, options: RelayOptions, context: UpstreamContext): void {
@@ -52,45 +52,49 @@ export function relayUpstream(socket: Socket, upstream: DialTarget | undefined, 
   const { transport, registry, stats, logger } = context;
   const { destination, connectTimeoutMs } = options;
   const counted = context.countStream();
-  let connected: Dialed<AcceptedStream> | undefined;
-  let cancel = (): void => undefined;
-  let stream: OpenStream | undefined;
-  const onClosed = (error?: Error): void => {
-    cancel();
-    if (connected !== undefined) {
-      connected.release();
-      stats.closed(running.counters);
-      counted.closed();
-    }
-    if (stream !== undefined) registry.remove(stream);
-    if (connected !== undefined && error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
+  const onEnded = (error: Error | undefined, connected?: Dialed<AcceptedStream>, counters?: RelayCounters): void => {
+    if (error instanceof StreamFailure && error.refusal.code === REFUSAL.denied) {
       logger.error('connection revoked', { upstream: destination, reason: error.message });
     } else if (error !== undefined) logger.debug('connection failed', { upstream: destination, error: error.message });
-    report?.(error, connected, running);
+    report?.(error, connected, counters);
   };
-  const end = new UpstreamEnd();
-  const running: Relay = relay(application, end, onClosed);
   const onFailed = (refusal: Refusal): void => {
-    if (end.isClosed) return;
     options.onFailed?.();
     stats.failed();
     const denied = refusal.code === REFUSAL.denied;
     // A denial is not counted as a failed connect, because the instance was reached.
     if (!denied) counted.failed();
     logger.error('failed to dial', { upstream: destination, error: refusal.reason, ...(denied && { denied }) });
-    end.fail(refusal);
+    application.abort(refusal);
+    onEnded(new Error(refusal.reason));
   };
-  if (upstream === undefined) return onFailed(unavailable(transport.refusal() ?? 'the instances are not known yet'));
-  cancel = upstream.dial(new Connector(end, counted, connectTimeoutMs, context), (outcome) => {
-    if ('code' in outcome) return onFailed(outcome);
-    connected = outcome;
-    const { peer, authenticatedMs } = outcome.connection;
-    stream = { direction: 'upstream', peer, authenticatedMs, close: (reason) => running.abort({ code: REFUSAL.reset, reason }) };
+  const onConnected = (connected: Dialed<AcceptedStream>): void => {
+    const { end, peer, authenticatedMs } = connected.connection;
+    const close = (reason: string): void => running.abort({ code: REFUSAL.reset, reason });
+    const stream: OpenStream = { direction: 'upstream', peer, authenticatedMs, close };
+    const running = relay(application, end, (error) => {
+      connected.release();
+      registry.remove(stream);
+      stats.closed(running.counters);
+      counted.closed();
+      onEnded(error, connected, running.counters);
+    });
     registry.add(stream);
     stats.opened(running.counters);
     counted.opened(running.counters);
-    end.accept();
+  };
+  if (upstream === undefined) return onFailed(unavailable(transport.refusal() ?? 'the instances are not known yet'));
+  const onLeft = (): void => {
+    cancel();
+    onEnded(socket.errored ?? new Error('connection closed'));
+  };
+  const cancel = upstream.dial(new Connector(counted, connectTimeoutMs, context), (outcome) => {
+    socket.off('close', onLeft);
+    if ('code' in outcome) onFailed(outcome);
+    else onConnected(outcome);
   });
+  // The socket fills its own buffer meanwhile, because only a socket that reads notices that its client has gone.
+  socket.on('close', onLeft).read(0);
 }
 
 /**
@@ -108,7 +112,7 @@ function startRecord(socket: Socket, context: UpstreamContext) {
   if (accessLog === undefined) return undefined;
   const stopwatch = startStopwatch(context.clock);
   const from = joinHostPort(socket.remoteAddress ?? '', socket.remotePort ?? 0);
-  return (error: Error | undefined, connected: Dialed<AcceptedStream> | undefined, { counters }: Relay): void =>
+  return (error: Error | undefined, connected: Dialed<AcceptedStream> | undefined, counters: RelayCounters | undefined): void =>
     accessLog({
       startedMs: stopwatch.startedMs,
       durationMs: stopwatch.elapsedMs(),
@@ -117,8 +121,8 @@ function startRecord(socket: Socket, context: UpstreamContext) {
       from,
       to: connected?.host.address ?? '',
       transport: connected?.connection.transport ?? 'tls',
-      rxBytes: counters.forward,
-      txBytes: counters.backward,
+      rxBytes: counters?.forward ?? 0,
+      txBytes: counters?.backward ?? 0,
       outcome: error === undefined ? 'closed' : 'failed',
       reason: error?.message ?? '',
     });

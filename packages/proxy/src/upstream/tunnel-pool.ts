@@ -51,6 +51,11 @@ export class TunnelPool implements CallerTunnelOwner {
     else this.#sweep ??= this.#clock.setTimer(SWEEP_EVERY_MS, () => this.#expire());
   }
 
+  /** A firewall that has dropped one tunnel has probably dropped the others to that instance too, and each would delay another stream. */
+  silent({ key }: CallerTunnel): void {
+    for (let tunnel = this.#idle.take(key); tunnel !== undefined; tunnel = this.#idle.take(key)) tunnel.abandon();
+  }
+
   closed(tunnel: CallerTunnel): void {
     this.#idle.remove(tunnel.key, tunnel);
   }

@@ -1,14 +1,16 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { createServer } from 'node:tls';
+import { createServer, type TLSSocket } from 'node:tls';
 import { freePort } from '@lictor/base/system';
 import { until } from '@lictor/test-kit';
+import { ADMISSION_PROTOCOL } from '@lictor/traffic/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 import { TestClient } from '../testing/client.ts';
 import { Harness, instance, publicListener, upstreamTo } from '../testing/harness.ts';
 import { logged } from '../testing/logs.ts';
-import { encodeFrame, FRAME, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
+import { rawClient, readToEnd } from '../testing/raw-client.ts';
+import { encodeFrame, FIRST_TUNNEL_PROTOCOL, FRAME, TUNNEL_PROTOCOL } from '../tunnel/frame.ts';
 
 let harness: Harness;
 beforeEach(async () => {
@@ -74,6 +76,26 @@ describe('a pooled tunnel', () => {
     harness.mesh.instancesOf('socat').set([]);
     await harness.destination('socat', await harness.echo());
     expect(await roundTrip(web.upstreamPort, 'b')).toBe('b');
+  });
+});
+
+describe('a sidecar of an earlier release', () => {
+  it('gets no tunnel as a caller, because it would send its first bytes again when the acceptance is lost', async () => {
+    const { publicPort } = await harness.destination('socat', await harness.echo());
+    const ALPNProtocols = [FIRST_TUNNEL_PROTOCOL, ADMISSION_PROTOCOL];
+    const socket = await rawClient(publicPort, await harness.authority.issue({ service: 'web' }), { ALPNProtocols });
+    expect(socket.destroy().alpnProtocol).toBe(ADMISSION_PROTOCOL);
+  });
+
+  it('gets a tunnel as a callee, and no data before it has accepted the stream', async () => {
+    const leaf = await harness.authority.issue({ service: 'socat' });
+    const server = createServer({ cert: leaf.CertPEM, key: leaf.PrivateKeyPEM ?? '', ALPNProtocols: [FIRST_TUNNEL_PROTOCOL] });
+    harness.addInstance('socat', await harness.application((socket) => server.emit('connection', socket)));
+    const web = await harness.source('web', 'socat');
+    const client = new TestClient(web.upstreamPort).send('pay');
+    const [tunnel] = (await once(server, 'secureConnection')) as [TLSSocket];
+    expect(await readToEnd(tunnel.once('data', () => tunnel.end()))).toEqual(encodeFrame(FRAME.open, 'socat'));
+    await client.closed();
   });
 });
 
@@ -279,7 +301,6 @@ describe('a rotation', () => {
 
 it('the public listener refuses a stream that is meant for another service (Envoy CVE-2020-11767)', async () => {
   const socat = await harness.sidecar('socat', { publicListener: publicListener(await harness.echo()) });
-  const { rawClient, readToEnd } = await import('../testing/raw-client.ts');
   const socket = await rawClient(socat.publicPort, await harness.authority.issue({ service: 'web' }), { ALPNProtocols: [TUNNEL_PROTOCOL] });
   socket.write(encodeFrame(FRAME.open, 'other'));
   expect((await readToEnd(socket)).subarray(5).toString()).toBe('this is socat, not other');

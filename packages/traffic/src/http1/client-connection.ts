@@ -1,14 +1,16 @@
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import { Deadline, NEVER } from '../http/deadline.ts';
 import type { BodySink, HttpFailure } from '../http/exchange.ts';
 import { type HeaderList, MAX_HEADER_BYTES } from '../http/headers.ts';
+import { attachSocket, type SocketHandler } from '../relay/socket.ts';
 import type { Http1ClientExchange } from './client-exchange.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { RESPONSES } from './dialects.ts';
 import { Encoder } from './encoder.ts';
 import { parseResponseHead } from './parse-head.ts';
-import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
 import { InvalidMessage } from './syntax.ts';
 
 const IDLE_MS = 60_000;
@@ -20,6 +22,8 @@ const MAX_INTERIM_RESPONSES = 128;
 
 export interface ConnectionOwner {
   onIdle(connection: Http1ClientConnection): void;
+  /** Called before `onClosed` when a request on a reused connection has ended without a byte from the server. */
+  onUnanswered(connection: Http1ClientConnection): void;
   onClosed(connection: Http1ClientConnection): void;
 }
 
@@ -29,6 +33,8 @@ export interface ConnectionOwner {
  */
 export class Http1ClientConnection implements BodySink, SocketHandler, MessageHandler {
   isReusable = true;
+  /** The pool numbers the times at which its connections become idle, and notes the last number of this connection here. */
+  idleTurn = 0;
   readonly #socket: Socket;
   readonly #owner: ConnectionOwner;
   readonly #decoder: Decoder = new Decoder(this, RESPONSES, () => MAX_HEADER_BYTES);
@@ -111,10 +117,12 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
     this.#isClosed = true;
     this.#decoder.stop();
     this.#deadline.cancel();
-    if (this.#isTunnel) resetSocket(this.#socket);
-    else this.#socket.destroy();
     const exchange = this.#exchange;
     this.#exchange = undefined;
+    // The proxy behind a TLS connection could take a FIN for a half-close, and go on with the request.
+    if (this.#isTunnel || (exchange !== undefined && this.#socket instanceof TLSSocket)) resetSocket(this.#socket);
+    else this.#socket.destroy();
+    if (exchange !== undefined && this.#mayBeStale) this.#owner.onUnanswered(this);
     this.#owner.onClosed(this);
     exchange?.fail(failure);
   }
@@ -140,6 +148,10 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
     if (this.#decoder.hasPartialHead) return this.onInvalid(new InvalidMessage('its head is incomplete'));
     if (this.#endsByClose) this.onBodyEnd();
     if (!this.#isTunnel) this.close('the server closed the connection before its response was complete');
+  }
+
+  onClosed(error: Error | undefined): void {
+    this.close(error?.message ?? 'connection closed');
   }
 
   onHead(text: string): void {

@@ -24,6 +24,16 @@ describe('an HTTP/1 pool', () => {
     expect(await response.settled()).toMatchObject({ status: 200, headers: ['content-length', '2'], body: 'ok' });
   });
 
+  it('drops the connections that have been idle longer than one that was not answered', async () => {
+    const { send, peer } = await poolToRawServer();
+    const responses = [send(), send(), send()].map(({ response }) => response.settled());
+    for (const server of await Promise.all([0, 1, 2].map(peer))) server.send(OK);
+    await Promise.all(responses);
+    send().body.abort(GIVEN_UP);
+    send();
+    expect(await (await peer(3)).readUntil(GET)).toBe(GET);
+  });
+
   it('copies a body until it has a connection, and makes its writer wait', async () => {
     const { send, peer } = await poolToRawServer();
     const { body, response } = send({ method: 'PUT', hasBody: true });

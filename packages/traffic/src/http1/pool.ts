@@ -30,6 +30,7 @@ class Pool implements HttpPool, ConnectionOwner {
   readonly #idle: Http1ClientConnection[] = [];
   /** The requests without a connection, oldest first. The oldest gets the next connection, whether that is new or has become idle. */
   readonly #waiting = new Set<Http1ClientExchange>();
+  #idleTurns = 0;
   #dials = 0;
   #retirements = 0;
   #closedReason: string | undefined;
@@ -70,6 +71,7 @@ class Pool implements HttpPool, ConnectionOwner {
   }
 
   onIdle(connection: Http1ClientConnection): void {
+    connection.idleTurn = ++this.#idleTurns;
     const next = this.#firstWaiting();
     if (next === undefined) {
       connection.beginIdle();
@@ -78,6 +80,15 @@ class Pool implements HttpPool, ConnectionOwner {
       this.#waiting.delete(next);
       connection.send(next);
     }
+  }
+
+  /**
+   * A firewall or the server may have dropped the connection while it was idle. Connections that have been idle even longer are then gone
+   * too, and each of them would fail one more request.
+   */
+  onUnanswered({ idleTurn }: Http1ClientConnection): void {
+    const older = this.#idle.splice(0, this.#idle.findLastIndex((idle) => idle.idleTurn < idleTurn) + 1);
+    for (const connection of older) connection.close('a more recently used connection was not answered');
   }
 
   onClosed(connection: Http1ClientConnection): void {

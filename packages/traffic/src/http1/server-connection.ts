@@ -1,15 +1,16 @@
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import { Deadline, NEVER, STALL_MS } from '../http/deadline.ts';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import type { HeaderLimit, HeaderList } from '../http/headers.ts';
+import { attachSocket, type SocketHandler } from '../relay/socket.ts';
 import { Decoder, type MessageHandler } from './decoder.ts';
 import { REQUESTS } from './dialects.ts';
 import { type EncodedHead, encodeResponseHead } from './encode-head.ts';
 import { Encoder } from './encoder.ts';
 import { parseRequestHead } from './parse-head.ts';
 import { Http1ServerExchange, type ServerLink } from './server-exchange.ts';
-import { attachSocket, resetSocket, type SocketHandler } from './socket.ts';
 import type { InvalidMessage } from './syntax.ts';
 
 export interface Http1ServerOptions {
@@ -40,6 +41,7 @@ const LINGER_MS = 5000;
  */
 const HALF_CLOSED_MS = 60_000;
 const ABANDONED_MS = 1000;
+const HALF_CLOSE_WITHIN_MS = 200;
 
 const CONTINUE: EncodedHead = { text: 'HTTP/1.1 100 Continue\r\n\r\n', framing: 0, isPersistent: true };
 
@@ -119,9 +121,13 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
 
   onFinish(): void {
     this.#hasClientFinished = true;
-    const followsRequest = this.#exchange?.response !== 'open' && this.#clock.monotonic() - this.#lastReadAt < ABANDONED_MS;
+    const followsRequest = this.#exchange?.response !== 'open' && this.#clock.monotonic() - this.#lastReadAt < HALF_CLOSE_WITHIN_MS;
     this.#silenceMs = followsRequest ? HALF_CLOSED_MS : ABANDONED_MS;
     this.advance();
+  }
+
+  onClosed(error: Error | undefined): void {
+    this.close(error?.message ?? 'connection closed');
   }
 
   onHead(text: string): void {

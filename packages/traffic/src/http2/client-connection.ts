@@ -17,8 +17,11 @@ export class ClientConnection implements ClientSessionOwner {
   /** Undefined once it has been called. */
   #onSettled: ((failure?: HttpFailure) => void) | undefined;
 
-  /** `onSettled` is called once: when the connection is ready, or with the reason why it never will be. */
-  constructor(socket: Socket, clock: Clock, onSettled: (failure?: HttpFailure) => void) {
+  /**
+   * @param onSettled Called once: when the connection is ready, or with the reason why it never will be
+   * @param onSilent Called when the connection is retired because the server has stopped answering. Default: the server is not probed
+   */
+  constructor(socket: Socket, clock: Clock, onSettled: (failure?: HttpFailure) => void, onSilent?: () => void) {
     this.#onSettled = onSettled;
     this.#deadline = new Deadline(clock, () => (this.#onSettled === undefined ? this.retire() : this.close()));
     this.#deadline.set(SETTINGS_TIMEOUT_MS);
@@ -27,6 +30,7 @@ export class ClientConnection implements ClientSessionOwner {
       // The timeouts of routes limit how long a request waits for a server that does not read.
       stallMs: NEVER,
       createSession: (output) => new ClientSession(output, clock, this),
+      onSilent: onSilent && (() => this.#retireSilent(onSilent)),
       onEnded: () => {
         this.#deadline.cancel();
         this.#settle(NOT_READY);
@@ -65,6 +69,14 @@ export class ClientConnection implements ClientSessionOwner {
 
   onGoaway(): void {
     this.#wire.watchPeer();
+  }
+
+  /** The open streams stay, because they may have reached the server and survive a short outage. */
+  #retireSilent(onSilent: () => void): void {
+    const { isRetired } = this.#wire.session;
+    this.retire();
+    this.#wire.watchPeer();
+    if (!isRetired) onSilent();
   }
 
   #settle(failure: HttpFailure | undefined): void {

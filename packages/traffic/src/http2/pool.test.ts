@@ -38,6 +38,23 @@ describe('an HTTP/2 pool', () => {
     expect([await response.outcome, response.status, response.body]).toEqual(['complete', 200, 'early']);
   });
 
+  it('keeps the connection to a server that is slow with its response but answers the probe', async () => {
+    const clock = new FakeClock();
+    let silences = 0;
+    const { pool, streams, sockets } = await start({}, { clock, onSilent: () => silences++ });
+    const { response } = send(pool);
+    const stream = await itemOf(streams);
+    const session = stream.session ?? expect.unreachable();
+    const ping = () => new Promise((resolve) => session.ping(resolve));
+    // The answer to this PING is the pool's last frame, after which it waits for the server.
+    await ping();
+    await Promise.all([once(session, 'remoteSettings'), clock.advance(500)]);
+    await ping();
+    await clock.advance(1000);
+    stream.end('late');
+    expect([await response.outcome, silences, sockets.length]).toEqual(['complete', 0, 1]);
+  });
+
   it("opens further connections at the server's limit of streams, up to its own limit of requests", async () => {
     const { pool, streams, sockets } = await start({ maxConcurrentStreams: 2 }, { maxConcurrentRequests: 5 });
     const outcomes = Array.from({ length: 6 }, () => send(pool).response.outcome);

@@ -17,6 +17,8 @@ export interface Http2PoolOptions {
    * bodies of up to 4 MiB are kept for this, and 64 MiB in all. The default is false, for callers that would rather try another server.
    */
   readonly repeatsRefused?: boolean;
+  /** Called when the pool replaces a connection on which the server has stopped answering. Default: connections are not probed. */
+  readonly onSilent?: () => void;
 }
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 16_384;
@@ -108,7 +110,11 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   }
 
   #maybeConnect(): void {
-    if (this.#waiting.size === 0 || this.#attempt !== undefined) return;
+    if (this.#waiting.size > 0) this.#connect();
+  }
+
+  #connect(): void {
+    if (this.#attempt !== undefined) return;
     this.#attempt = { isRetired: false };
     this.#dial((outcome) => {
       if ('kind' in outcome) this.#settle(outcome);
@@ -119,12 +125,19 @@ class Http2Pool implements HttpPool, ExchangeOwner {
   }
 
   #adopt(socket: Socket): void {
-    const connection = new ClientConnection(socket, this.clock, (failure) => {
+    const onSettled = (failure?: HttpFailure): void => {
       if (failure !== undefined || connection.hasRoom) return this.#settle(failure);
       // The server allows no streams. The waiting requests fail, because dialling again would loop for ever.
       connection.retire();
       this.#settle({ kind: 'refused', reason: 'the server accepts no streams' });
-    });
+    };
+    const { onSilent } = this.#options;
+    // The replacement is dialled without waiting for a request, because it shows whether the server or only the connection is gone.
+    const replace = (): void => {
+      onSilent?.();
+      this.#connect();
+    };
+    const connection = new ClientConnection(socket, this.clock, onSettled, onSilent && replace);
     if (this.#attempt !== undefined) this.#attempt.connection = connection;
     this.#connections.add(connection);
     socket.once('close', () => this.#connections.delete(connection));

@@ -1,6 +1,8 @@
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Caller, HttpHandler, ServedConnection } from '../http/exchange.ts';
 import { serveHttp1 } from '../http1/server-connection.ts';
+import { prepareSocket } from '../relay/socket.ts';
 import { DEFAULT_IDLE_TIMEOUT_MS, type Http2ServerOptions, serveHttp2 } from './server.ts';
 
 /** How the preface of HTTP/2 begins. RFC 9113, section 3.4 reserves the method, so no request of HTTP/1 begins like this. */
@@ -31,6 +33,7 @@ export function serveHttp(socket: Duplex, caller: Caller, handler: HttpHandler, 
     served = serve(socket, caller, handler, { ...options, firstBytes });
     if (isDraining) served.drain();
   };
+  if (socket instanceof Socket) prepareSocket(socket);
   socket.on('data', onData).on('end', destroy).on('error', destroy);
   socket.once('close', () => timer?.cancel()).resume();
 

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '@lictor/base';
 import { Deadline, NEVER } from '../http/deadline.ts';
-import { attachSocket, type SocketHandler } from '../http1/socket.ts';
 import { Outbox } from '../relay/outbox.ts';
+import { attachSocket, type SocketHandler } from '../relay/socket.ts';
 import { ByteQueue } from './core/byte-queue.ts';
 import type { Session, SessionOutput } from './core/session.ts';
 
@@ -13,6 +13,9 @@ const MAX_BYTES_WHILE_FULL = 16 * 1024 * 1024;
 const CLOSE_TIMEOUT_MS = 15_000;
 const VIOLATION_TIMEOUT_MS = 1000;
 const PROBE_INTERVAL_MS = 30_000;
+/** A peer that sends nothing for this long after our frames gets a probe, which tells a slow application from a dead connection. */
+const PROBE_AFTER_MS = 500;
+const PROBE_TIMEOUT_MS = 1000;
 
 export interface WireOptions<S extends Session> {
   readonly clock: Clock;
@@ -22,6 +25,8 @@ export interface WireOptions<S extends Session> {
   createSession(output: SessionOutput): S;
   /** Called once, when the session carries no more streams. The socket may stay open a little longer. */
   onEnded(): void;
+  /** Called when the peer has answered neither the frames of a stream nor a probe. Default: the peer is not probed. */
+  readonly onSilent?: (() => void) | undefined;
 }
 
 /**
@@ -39,6 +44,9 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
   readonly #outbox: Outbox;
   readonly #backlog = new ByteQueue();
   readonly #deadline: Deadline;
+  readonly #answerDeadline: Deadline | undefined;
+  /** What has been sent since the peer's last bytes. */
+  #unanswered: 'nothing' | 'frames' | 'probe' = 'nothing';
   #probe: Timer | undefined;
   #bytesWhileFull = 0;
   #isTurnScheduled = false;
@@ -53,6 +61,7 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
     // The outbox uses only what every writable stream has.
     this.#outbox = new Outbox(socket as Socket, () => this.#onDrain());
     this.#deadline = new Deadline(options.clock, () => this.close());
+    this.#answerDeadline = options.onSilent && new Deadline(options.clock, () => this.#onAnswerOverdue());
     this.session = options.createSession(this);
     // These bytes wait for the end of the turn, so no handler is called before the constructor has returned.
     if (options.firstBytes !== undefined) this.#backlog.push(options.firstBytes);
@@ -64,6 +73,8 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
   }
 
   onData(chunk: Buffer): void {
+    this.#unanswered = 'nothing';
+    this.#answerDeadline?.set(NEVER);
     this.flushLater();
     const taken = this.#backlog.length > 0 || this.#isCalling ? 0 : this.#receive(chunk);
     if (taken === chunk.length) return;
@@ -75,6 +86,10 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
   onFinish(): void {
     this.#hasPeerFinished = true;
     if (this.#backlog.length === 0) this.close();
+  }
+
+  onClosed(): void {
+    this.close();
   }
 
   close(): void {
@@ -89,6 +104,10 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
     if (this.#hasEnded || !this.#socket.writable) return;
     if (this.isFull) this.#bytesWhileFull += chunk.length + (head?.length ?? 0);
     if (this.#bytesWhileFull > MAX_BYTES_WHILE_FULL) return void this.#socket.destroy();
+    if (this.#unanswered === 'nothing' && this.session.openStreams > 0) {
+      this.#unanswered = 'frames';
+      this.#answerDeadline?.set(PROBE_AFTER_MS);
+    }
     const wasCalling = this.#isCalling;
     this.#isCalling = true;
     const hasRoom = this.#outbox.write(chunk, head);
@@ -113,7 +132,7 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
   }
 
   /**
-   * Closes the connection if the peer stops answering after a GOAWAY. A peer on node:http2 can then stop reading without closing, and the
+   * Closes the connection if the peer stops answering. After a GOAWAY, a peer on node:http2 can stop reading without closing, and the
    * streams would stay for ever. The probe is an empty SETTINGS frame, since gRPC servers limit how often they may be sent a PING.
    */
   watchPeer(): void {
@@ -126,6 +145,13 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
       this.session.sendSettings([]);
       this.#probeLater(true);
     });
+  }
+
+  #onAnswerOverdue(): void {
+    if (this.#unanswered === 'probe') return this.#options.onSilent?.();
+    this.#unanswered = 'probe';
+    this.#answerDeadline?.set(PROBE_TIMEOUT_MS);
+    this.session.sendSettings([]);
   }
 
   readonly #endTurn = (): void => {
@@ -163,6 +189,7 @@ export class Wire<S extends Session> implements SessionOutput, SocketHandler {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#probe?.cancel();
+    this.#answerDeadline?.cancel();
     this.#options.onEnded();
   }
 }

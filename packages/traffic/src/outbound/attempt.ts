@@ -54,6 +54,7 @@ export class Attempt implements ResponseSink {
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
     if (this.#state !== 'sent') return;
+    this.#choice.host.silence.answered();
     const grpcFailure = hasBody ? undefined : GRPC_FAILURES.get(getHeader(headers, 'grpc-status') ?? '');
     this.#cluster.record(this.#choice, grpcFailure ?? status);
     if (!this.#owner.accepts(status, headers, this.#choice)) return this.cancel(DISCARDED);

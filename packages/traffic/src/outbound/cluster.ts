@@ -104,8 +104,13 @@ export class Cluster {
 
   update(config: ClusterConfig): void {
     this.#config = config;
-    this.#selection = undefined;
+    this.reselect();
     this.waiting.wake();
+  }
+
+  /** Makes the next call choose anew which hosts get traffic. */
+  reselect(): void {
+    this.#selection = undefined;
   }
 
   /** The hosts that get traffic now. */
@@ -172,8 +177,8 @@ export class Cluster {
     const nowMs = this.deps.clock.monotonic();
     if (known !== undefined && nowMs < known.validUntilMs) return known;
     const { tiers, primary, balancer } = this.#config;
-    const tier = this.#firstTier(({ outlier }) => outlier.avoidedUntilMs <= nowMs) ?? tiers[0] ?? { target: primary, hosts: [] };
-    const returns = tiers.flatMap(({ hosts }) => hosts.map(({ outlier }) => outlier.avoidedUntilMs)).filter((atMs) => atMs > nowMs);
+    const tier = this.#firstTier(({ avoidedUntilMs }) => avoidedUntilMs <= nowMs) ?? tiers[0] ?? { target: primary, hosts: [] };
+    const returns = tiers.flatMap(({ hosts }) => hosts.map(({ avoidedUntilMs }) => avoidedUntilMs)).filter((atMs) => atMs > nowMs);
     const picker = createPicker(tier.hosts, balancer, this.deps.random);
     this.#selection = { ...tier, picker, validUntilMs: Math.min(...returns), avoidances };
     return this.#selection;
@@ -184,7 +189,7 @@ export class Cluster {
     const nowMs = this.deps.clock.monotonic();
     const { target, hosts } = this.#select();
     const isUntried = (host: Host): boolean => !tried.includes(host);
-    const isUsable = hosts.some(({ outlier }) => outlier.avoidedUntilMs <= nowMs);
+    const isUsable = hosts.some(({ avoidedUntilMs }) => avoidedUntilMs <= nowMs);
     const tier = isUsable ? { target, hosts: hosts.filter(isUntried) } : this.#firstTier(isUntried);
     const host = tier?.hosts[randomInteger(this.deps.random, tier.hosts.length)];
     return tier === undefined || host === undefined ? undefined : { target: tier.target, host };

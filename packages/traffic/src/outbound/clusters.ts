@@ -9,6 +9,7 @@ import {
   type UpstreamSnapshot,
 } from '@lictor/protocol/internal';
 import { type Instance, type InstanceLoad, instanceOf } from '../balancer/instance.ts';
+import { SilenceDetector } from '../balancer/silence.ts';
 import type { Counter } from '../counters/counter.ts';
 import { Cluster, type ClusterConfig, type ClusterDeps, type Tier } from './cluster.ts';
 import { Host } from './host.ts';
@@ -35,6 +36,9 @@ export class Clusters {
   readonly #deps: ClusterDeps;
   #avoidances: Counter | undefined;
   #tiersByTarget = new Map<string, readonly Tier[]>();
+  readonly #reselect = (): void => {
+    for (const cluster of this.byNode.values()) cluster.reselect();
+  };
 
   constructor(deps: ClusterDeps) {
     this.#deps = deps;
@@ -87,7 +91,8 @@ export class Clusters {
       instance.serverName,
       instance.imported,
     ]);
-    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, this.#deps.transport, this.#deps.counters);
+    const { clock, transport, counters } = this.#deps;
+    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, transport, counters, new SilenceDetector(clock, this.#reselect));
     host.instance = instance;
     host.connectTimeoutMs = connectTimeoutMs;
     this.hosts.set(key, host);

@@ -29,10 +29,8 @@ export type CancelDial = () => void;
 /** A dial tries at most this many hosts. */
 const MAX_ATTEMPTS = 3;
 
-/**
- * These refusals end a dial and do not count against the host: every instance would deny the caller alike, or the caller itself has gone.
- */
-const FINAL_REFUSALS: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated, REFUSAL.reset]);
+/** These refusals end a dial and do not count against the host, because every instance would deny the caller alike. */
+const FINAL_REFUSALS: ReadonlySet<Refusal['code']> = new Set([REFUSAL.denied, REFUSAL.unauthenticated]);
 
 /**
  * Connects to a host of the cluster, for sidecars, gateways and the SDK alike. It waits briefly for a first host, tries other hosts after a
@@ -108,9 +106,12 @@ class DialLoop<T> {
     if (!cluster.tryStart(choice.host, cluster.config.maxConnections))
       return this.#fail(unavailable('upstream overflow: max_connections is reached'));
     this.#dialer.onAttempt?.(cluster.nameOf(choice.target));
-    this.#dialer.dialHost(choice.host, timeoutMs, (outcome) =>
-      'connection' in outcome ? this.#connected(choice, outcome.connection) : this.#refused(choice, outcome),
-    );
+    const onDialled = choice.host.silence.watchDial();
+    this.#dialer.dialHost(choice.host, timeoutMs, (outcome) => {
+      onDialled('connection' in outcome);
+      if ('connection' in outcome) this.#connected(choice, outcome.connection);
+      else this.#refused(choice, outcome);
+    });
   }
 
   /** The remaining time is shared among the remaining attempts, so that one silent host cannot use all of it. */

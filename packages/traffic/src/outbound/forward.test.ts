@@ -10,6 +10,8 @@ describe('retries', () => {
     [{}, 'POST', 'refused', 6],
     [{}, 'GET', 'stale', 6],
     [{}, 'POST', 'stale', 1],
+    [{}, 'PUT', 'stale', 1],
+    [{}, 'DELETE', 'stale', 1],
     [{}, 'GET', 'reset', 1],
     [{ NumRetries: 3 }, 'GET', 503, 1],
     [{ RetryOn: ['reset'] }, 'POST', 'reset', 2],

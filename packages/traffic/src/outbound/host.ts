@@ -2,6 +2,7 @@ import { joinHostPort } from '@lictor/base';
 import type { Instance } from '../balancer/instance.ts';
 import { NO_FAILURES, OutlierState } from '../balancer/outlier.ts';
 import type { Candidate } from '../balancer/policies.ts';
+import type { SilenceDetector } from '../balancer/silence.ts';
 import type { Counter, Counters } from '../counters/counter.ts';
 import type { HttpPool } from '../http/exchange.ts';
 import type { Destination, HttpTransport } from './transport.ts';
@@ -13,6 +14,7 @@ export class Host implements Candidate, Destination {
    */
   readonly key: string;
   readonly address: string;
+  readonly silence: SilenceDetector;
   outlier: OutlierState;
   instance: Instance;
   connectTimeoutMs = 0;
@@ -25,7 +27,8 @@ export class Host implements Candidate, Destination {
   #calls = 0;
   #isDraining = false;
 
-  constructor(key: string, instance: Instance, protocol: string, transport: HttpTransport, counters: Counters) {
+  constructor(key: string, instance: Instance, protocol: string, transport: HttpTransport, counters: Counters, silence: SilenceDetector) {
+    this.silence = silence;
     this.#load = counters.open(key, NO_FAILURES);
     this.outlier = new OutlierState(this.#load.values);
     this.key = key;
@@ -41,6 +44,11 @@ export class Host implements Candidate, Destination {
 
   get active(): number {
     return this.#load.total;
+  }
+
+  /** Until this time the host is picked only when no other is left. */
+  get avoidedUntilMs(): number {
+    return Math.max(this.outlier.avoidedUntilMs, this.silence.avoidedUntilMs);
   }
 
   get pool(): HttpPool {

@@ -19,8 +19,11 @@ export const RETRY_BACKOFF: Backoff = { firstMs: 25, maxMs: 250, jitter: 1 };
 /** The retry budget is this share of a cluster's active requests, but at least `MIN_BUDGET` requests. */
 const BUDGET_SHARE = 0.2;
 const MIN_BUDGET = 32;
-/** The idempotent methods of RFC 9110 section 9.2.2. */
-const IDEMPOTENT = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
+/**
+ * The safe methods of RFC 9110 section 9.2.1. PUT and DELETE are left out although they are idempotent, because a repeated write can
+ * overwrite a later one, and reach a second instance.
+ */
+const READ_ONLY = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
 
 const RESPONSE_TESTS: Readonly<Record<string, ResponseTest>> = {
   '5xx': (status) => status >= 500,
@@ -51,10 +54,10 @@ export function compileRetryPolicy(destination: ServiceRoute['Destination'] = {}
 
 /**
  * Whether a failed request can be sent again without harm: the server has not processed it, or the connection was stale and the method is
- * idempotent.
+ * read-only.
  */
 export function isSafeToRetry({ kind }: HttpFailure, method: string): boolean {
-  return kind === 'connect' || kind === 'refused' || (kind === 'stale' && IDEMPOTENT.has(method));
+  return kind === 'connect' || kind === 'refused' || (kind === 'stale' && READ_ONLY.has(method));
 }
 
 /** Returns how many of a cluster's requests may be in a policy's retries at one time, so that retries cannot multiply an overload. */

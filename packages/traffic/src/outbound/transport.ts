@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { type Clock, joinHostPort, type Logger, messageOf } from '@lictor/base';
 import { usesHttp2 } from '@lictor/mesh/internal';
 import type { Instance } from '../balancer/instance.ts';
+import type { SilenceDetector } from '../balancer/silence.ts';
 import type { Dial, HttpFailure, HttpPool } from '../http/exchange.ts';
 import { createHttp1Pool } from '../http1/pool.ts';
 import { createHttp2Pool } from '../http2/pool.ts';
@@ -11,6 +12,7 @@ import type { Credentials } from '../identity/credentials.ts';
 import { usableCredentials } from '../identity/expiry.ts';
 import type { OpenStream, StreamRegistry } from '../registry/registry.ts';
 import { REFUSAL, type Refusal } from '../relay/end.ts';
+import { prepareSocket } from '../relay/socket.ts';
 import { offerAdmission, readAdmission } from '../tls/admission-frame.ts';
 import { type DialedPeer, type DialFailure, dialPeer, identitiesOf } from './dial-peer.ts';
 import { createMixedPool } from './mixed-pool.ts';
@@ -19,6 +21,7 @@ import { createMixedPool } from './mixed-pool.ts';
 export interface Destination {
   readonly instance: Instance;
   readonly connectTimeoutMs: number;
+  readonly silence: SilenceDetector;
 }
 
 type DialDone<Connection = TLSSocket> = (outcome: Connection | HttpFailure) => void;
@@ -57,7 +60,7 @@ export class TlsTransport implements Transport {
   readonly #deps: TransportDeps;
   readonly #open = new Set<OpenStream>();
   /** The last ALPN offer that each destination has refused, so that later connections skip the handshake that would fail. */
-  readonly #refusedOffers = new WeakMap<Destination, string>();
+  readonly #refusedOffers = new WeakMap<object, string>();
   #isClosed = false;
 
   constructor(deps: TransportDeps) {
@@ -70,7 +73,12 @@ export class TlsTransport implements Transport {
   }
 
   /** Performs a handshake and verifies the peer. It calls `done` once, and never synchronously. */
-  handshake(destination: Destination, alpn: readonly string[], timeoutMs: number, done: (outcome: Handshake | DialFailure) => void): void {
+  handshake(
+    destination: Pick<Destination, 'instance'>,
+    alpn: readonly string[],
+    timeoutMs: number,
+    done: (outcome: Handshake | DialFailure) => void,
+  ): void {
     const failLater = (reason: string): void => queueMicrotask(() => done({ kind: 'failed', reason }));
     const credentials = this.#credentials();
     if (typeof credentials === 'string') return failLater(credentials);
@@ -102,6 +110,7 @@ export class TlsTransport implements Transport {
         return done({ kind: 'connect', reason: outcome.reason });
       }
       this.#register(outcome);
+      prepareSocket(outcome.socket);
       readAdmission(outcome.socket, connectTimeoutMs, clock, (refusal) => {
         if (refusal === undefined) return done(outcome.socket);
         const { code, reason } = refusedBy(instance, refusal);
@@ -151,15 +160,24 @@ export class TlsTransport implements Transport {
 
 /** Creates the pool of HTTP connections that a transport opens to one destination. */
 export function createPool(
-  transport: Transport<Socket>,
+  transport: Pick<Transport<Socket>, 'dial'>,
   destination: Destination,
   protocol: string,
   { clock, scheme }: { readonly clock: Clock; readonly scheme: 'http' | 'https' },
 ): HttpPool {
-  const dialHttp1: Dial = (done) => transport.dial(destination, ['http/1.1'], done);
-  const dialHttp2: Dial = (done) => transport.dial(destination, ['h2'], done);
-  const http2 = (): HttpPool => createHttp2Pool(dialHttp2, { clock, scheme, maxConcurrentRequests: UNLIMITED });
-  return usesHttp2(protocol) ? http2() : createMixedPool(createHttp1Pool(dialHttp1, { clock }), http2);
+  const { silence } = destination;
+  const dialWith =
+    (alpn: string): Dial =>
+    (done) => {
+      const onDialled = silence.watchDial();
+      transport.dial(destination, [alpn], (outcome) => {
+        onDialled(!('kind' in outcome));
+        done(outcome);
+      });
+    };
+  const http2 = (): HttpPool =>
+    createHttp2Pool(dialWith('h2'), { clock, scheme, maxConcurrentRequests: UNLIMITED, onSilent: () => silence.missed() });
+  return usesHttp2(protocol) ? http2() : createMixedPool(createHttp1Pool(dialWith('http/1.1'), { clock }), http2);
 }
 
 /** Adds to a refusal which instance has sent it. */

@@ -43,8 +43,6 @@ export class Outbox {
   #isWriting = false;
   #waitingBytes = 0;
   #wantsDrain = false;
-  /** Bytes that are sent with the next write, or alone when their delay has passed. */
-  #postponed: Uint8Array | undefined;
 
   constructor(socket: Socket, onDrain: () => void) {
     this.#socket = socket;
@@ -54,12 +52,11 @@ export class Outbox {
 
   /** Whether all bytes have left, so that a small write directly to the socket overtakes none and queues behind none. */
   get isEmpty(): boolean {
-    return !this.#isWriting && this.#waitingBytes === 0 && this.#postponed === undefined && this.#socket.writableLength === 0;
+    return !this.#isWriting && this.#waitingBytes === 0 && this.#socket.writableLength === 0;
   }
 
   /** Writes `head` and the chunk. Returns false when the caller should wait for the drain callback. */
   write(chunk: Uint8Array, head?: Uint8Array): boolean {
-    if (this.#postponed !== undefined) return this.#writeWithPostponed(chunk, head);
     const bytes = chunk.length + (head?.length ?? 0);
     if (!this.#isWriting && this.#waitingBytes === 0 && bytes <= SMALL_BYTES) {
       this.#writeSmall(chunk, head, bytes);
@@ -71,23 +68,22 @@ export class Outbox {
     return false;
   }
 
-  /** Delays a small write so that it can merge with the next one. `schedule` sets when it is sent at the latest. */
-  writeLater(bytes: Uint8Array, schedule: (flush: () => void) => void): void {
-    this.#flushPostponed();
-    this.#postponed = bytes;
-    schedule(() => {
-      if (this.#postponed === bytes) this.#flushPostponed();
-    });
+  /** @deprecated Use `write`. The bytes are written at once. */
+  writeLater(bytes: Uint8Array, _schedule: (flush: () => void) => void): void {
+    this.write(bytes);
   }
 
   /** Writes what is queued, then half-closes the socket. */
   end(): void {
-    this.#flushPostponed();
-    for (let next = this.#next(); next !== undefined; next = this.#next()) {
-      // The socket queues these buffers itself, so they cannot return to the pool.
-      this.#socket.write(next.buffer.subarray(0, next.length));
-    }
+    this.#handOver();
     this.#socket.end();
+  }
+
+  /** Writes what is queued, and calls back when the kernel has taken all of it. */
+  whenWritten(callback: () => void): void {
+    this.#handOver();
+    if (this.#socket.writableEnded) this.#socket.end(callback);
+    else this.#socket.write('', callback);
   }
 
   /** Makes another outbox, or none, the one that gathers, and lets the previous one write. */
@@ -104,16 +100,9 @@ export class Outbox {
     return this.#waitingBytes + Math.min(this.#writtenBytes, this.#socket.writableLength);
   }
 
-  #writeWithPostponed(chunk: Uint8Array, head: Uint8Array | undefined): boolean {
-    const postponed = this.#postponed ?? new Uint8Array();
-    this.#postponed = undefined;
-    return this.write(chunk, head === undefined ? postponed : Buffer.concat([postponed, head]));
-  }
-
-  #flushPostponed(): void {
-    const postponed = this.#postponed;
-    this.#postponed = undefined;
-    if (postponed !== undefined && !this.#socket.destroyed) this.write(postponed);
+  /** Passes all queued buffers to the socket. It queues them itself, so they cannot return to the pool. */
+  #handOver(): void {
+    for (let next = this.#next(); next !== undefined; next = this.#next()) this.#socket.write(next.buffer.subarray(0, next.length));
   }
 
   #writeSmall(chunk: Uint8Array, head: Uint8Array | undefined, bytes: number): void {

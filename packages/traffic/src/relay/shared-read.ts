@@ -25,6 +25,8 @@ export function readShared(socket: Socket, onData: (chunk: Buffer) => void): voi
   socket.on('data', onData);
   const pacer = ReadPacer.current();
   const handle = readInto(socket, shared, (bytes) => {
+    // Node may read on while the stream is paused, and these bytes must not overtake those that still wait in the stream.
+    while (socket.readableLength > 0 && socket.read() !== null);
     onData(shared.subarray(0, bytes));
     if (handle !== undefined) pacer?.charge(handle, bytes);
     return true;

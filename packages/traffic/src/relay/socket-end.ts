@@ -1,66 +1,57 @@
 import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
+import { resetSocket } from '@lictor/base/system';
 import { type ByteEnd, type EndHandler, REFUSAL, type Refusal } from './end.ts';
 import { Outbox } from './outbox.ts';
-import { readShared } from './shared-read.ts';
+import { attachSocket } from './socket.ts';
 
-const KEEP_ALIVE_MS = 30_000;
-/**
- * A plain or TLS socket as one end of a relay. The socket must have `allowHalfOpen` and be paused. TCP keep-alive detects peers that
- * disappeared without closing the connection.
- */
+/** How long a peer that does not read can delay a reset, which waits for the bytes that were written before it. */
+const FLUSH_MS = 1000;
+/** The same, when those bytes are the rest of a complete stream. */
+const COMPLETE_FLUSH_MS = 30_000;
+
+/** A TCP, TLS or Unix socket as one end of a relay. */
 export class SocketEnd implements ByteEnd {
   readonly #socket: Socket;
   readonly #outbox: Outbox;
-  #error: Error | undefined;
-  #ended = false;
   #handler: EndHandler | undefined;
+  #hasWritten = false;
+  #isAborted = false;
 
   constructor(socket: Socket) {
     this.#socket = socket;
     this.#outbox = new Outbox(socket, () => this.#handler?.onDrain());
-    socket.setNoDelay(true);
-    // Keep-alive costs four system calls, so only idle sockets get it.
-    socket.setTimeout(KEEP_ALIVE_MS, () => socket.setKeepAlive(true, KEEP_ALIVE_MS));
-    // An 'error' event without a listener would end the process, so this one is added at once.
-    socket.on('error', (error) => {
-      this.#error ??= error;
-    });
+    // An 'error' event without a listener would end the process. `attach` reports the error.
+    socket.on('error', () => undefined);
   }
 
   attach(handler: EndHandler): void {
     const socket = this.#socket;
-    if (socket.destroyed) {
-      process.nextTick(() => handler.onClosed(this.#error ?? new Error('connection closed')));
-      return;
-    }
     this.#handler = handler;
-    readShared(socket, (chunk) => handler.onData(chunk));
-    socket.on('end', () => {
-      this.#ended = true;
-      handler.onFinish();
-    });
-    socket.on('close', () => {
-      const clean = this.#ended && socket.writableFinished;
-      handler.onClosed(this.#error ?? (clean ? undefined : new Error('connection closed')));
+    attachSocket(socket, {
+      onData: (chunk) => handler.onData(chunk),
+      onFinish: () => handler.onFinish(),
+      onClosed: (error) =>
+        handler.onClosed(error ?? (socket.readableEnded && socket.writableFinished ? undefined : new Error('connection closed'))),
     });
   }
 
   write(chunk: Buffer): boolean {
-    return this.#outbox.write(chunk);
+    this.#hasWritten = true;
+    return this.#isAborted || this.#outbox.write(chunk);
   }
 
   finish(): void {
-    this.#outbox.end();
+    if (!this.#isAborted) this.#outbox.end();
   }
 
   /** Resets the connection. A stream that was refused before any byte was written is closed normally instead, as Consul's proxy does. */
-  abort(refusal: Refusal): void {
+  abort({ code }: Refusal): void {
     const socket = this.#socket;
-    if (socket.destroyed) return;
-    // Node cannot reset a TLS connection. The missing close_notify tells the peer that the stream was truncated.
-    if (socket instanceof TLSSocket || (refusal.code !== REFUSAL.reset && socket.bytesWritten === 0)) socket.destroy();
-    else socket.resetAndDestroy();
+    if (socket.destroyed || this.#isAborted) return;
+    this.#isAborted = true;
+    if (code === REFUSAL.reset && !this.#outbox.isEmpty) this.#resetAfterWrites();
+    else if (code === REFUSAL.reset || this.#hasWritten) resetSocket(socket);
+    else socket.destroy();
   }
 
   pause(): void {
@@ -68,6 +59,14 @@ export class SocketEnd implements ByteEnd {
   }
 
   resume(): void {
-    this.#socket.resume();
+    if (!this.#isAborted) this.#socket.resume();
+  }
+
+  /** An application often says why it ends a connection just before it does, and its peer should get those bytes. */
+  #resetAfterWrites(): void {
+    const socket = this.#socket;
+    const reset = (): void => resetSocket(socket);
+    socket.pause().setTimeout(socket.writableEnded ? COMPLETE_FLUSH_MS : FLUSH_MS, reset);
+    this.#outbox.whenWritten(reset);
   }
 }

@@ -1,4 +1,5 @@
 import { Server, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 
 /** The private parts of Node that Lictor uses, each with what is off without it. */
@@ -10,7 +11,7 @@ const PARTS = {
   useUserBuffer: 'reading all sockets into one buffer, and DNS replies from the asked address',
   getpeername: 'plain addresses for the IPv4 clients of a dual-stack listener',
   kBuffer: 'reading all sockets into one buffer',
-  _parent: 'the message for a client that speaks HTTP to an HTTPS port',
+  _parent: 'the message for a client that speaks HTTP to an HTTPS port, and resetting TLS connections',
   messaging_transfer_symbol: 'worker threads',
 } as const;
 
@@ -38,6 +39,10 @@ export interface Handle extends ReadHandle {
   onread(): void;
   getpeername(result: HandleAddress): number;
   getsockname(result: HandleAddress): number;
+  /** The handle below that of a TLS socket. */
+  readonly _parent?: Partial<Handle>;
+  /** Closes a TCP connection with a reset. */
+  readonly reset: () => void;
   onconnection(status: number, connection: unknown): void;
   asyncReset(resource: object): void;
   setBlocking(isBlocking: boolean): number;
@@ -85,6 +90,22 @@ export function plainSocketOf(socket: TLSSocket & { readonly _parent?: Socket | 
 }
 
 /**
+ * Closes a socket with a TCP reset, also below TLS, so that the peer does not mistake a truncated stream for a complete one. A Unix socket
+ * has no reset, and is closed normally. Node's `resetAndDestroy` throws for both.
+ */
+export function resetSocket(socket: Duplex): void {
+  const handle = tcpHandleOf(socket);
+  // A stream that has been written to its end is not truncated. Node also never closes a socket that is reset during its shutdown.
+  if (handle !== undefined && !isShutDown(socket)) handle.close = handle.reset;
+  socket.destroy();
+}
+
+/** Whether the kernel has dropped a TCP connection that this side still writes to, after a reset or unanswered keep-alive probes. */
+export function isReset(socket: Socket): boolean {
+  return !isShutDown(socket) && (tcpHandleOf(socket)?.getpeername({}) ?? 0) !== 0;
+}
+
+/**
  * Does what the option `onread` of `net.connect` does, which an accepted socket cannot be given.
  * @returns the socket's handle, or undefined when the socket goes on emitting `data`
  */
@@ -97,6 +118,16 @@ export function readInto(socket: Socket, buffer: Buffer, onRead: (bytes: number)
   Reflect.set(socket, callbackKey, onRead);
   handle.useUserBuffer(buffer);
   return handle;
+}
+
+function isShutDown(socket: Duplex): boolean {
+  return socket.writableEnded && socket.writableLength === 0;
+}
+
+function tcpHandleOf(socket: Duplex): Handle | undefined {
+  let handle = 'encrypted' in socket ? handleWith(socket, '_parent') : (Reflect.get(socket, '_handle') as Partial<Handle> | null);
+  while (handle?._parent !== undefined) handle = handle._parent;
+  return handle?.reset === undefined ? undefined : (handle as Handle);
 }
 
 export function handleWith(owner: object, part: Part & keyof Handle): Handle | undefined {

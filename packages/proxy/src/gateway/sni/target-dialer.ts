@@ -1,16 +1,15 @@
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
+import { DEFAULT_CONNECT_TIMEOUT_MS, OpaqueConfig } from '@lictor/mesh/internal';
 import type { GatewayTarget } from '@lictor/protocol/internal';
 import {
   type CancelDial,
-  createHttp1Pool,
-  createHttp2Pool,
+  createPool,
   type Destination,
-  type Dial,
   dialApplication,
   type DialDone,
   DirectTarget,
+  type HttpFailure,
   type HttpPool,
   unavailable,
 } from '@lictor/traffic/internal';
@@ -62,13 +61,12 @@ export class TargetDialer {
 
   #createPool(destination: Destination, protocol: string): HttpPool {
     const { deps, inboundStats } = this.#context;
-    const { clock } = deps;
-    const dial: Dial = (done) =>
+    const dial = (_destination: Destination, _alpn: readonly string[], done: (outcome: Socket | HttpFailure) => void): void =>
       this.#connect(destination, (outcome) => {
         if (typeof outcome === 'string') inboundStats.failed();
         done(typeof outcome === 'string' ? { kind: 'connect', reason: outcome } : outcome);
       });
-    return usesHttp2(protocol) ? createHttp2Pool(dial, { clock, scheme: 'http' }) : createHttp1Pool(dial, { clock });
+    return createPool({ dial }, destination, protocol, { clock: deps.clock, scheme: 'http' });
   }
 
   #connect({ instance: { host, port }, connectTimeoutMs }: Destination, done: (outcome: Socket | string) => void): void {

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { messageOf } from '@lictor/base';
 import type { UpstreamName } from '@lictor/protocol/internal';
+import { relay, SocketEnd } from '@lictor/traffic/internal';
 import type { AgentLink } from '../agent-link.ts';
 import { connectTo } from './connect.ts';
 
@@ -22,7 +23,7 @@ export async function openLocalPort(link: AgentLink, name: UpstreamName, port: n
   const accepted = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     accepted.add(socket.once('close', () => accepted.delete(socket)));
-    void relay(link, name, socket);
+    void serve(link, name, socket);
   });
   server.maxConnections = MAX_CONNECTIONS;
   // Without `exclusive`, the workers of node:cluster would share one port and get each other's connections.
@@ -42,22 +43,15 @@ export async function openLocalPort(link: AgentLink, name: UpstreamName, port: n
   return { host: HOST, port: bound.port, close, [Symbol.asyncDispose]: close };
 }
 
-async function relay(link: AgentLink, name: UpstreamName, local: Socket): Promise<void> {
+async function serve(link: AgentLink, name: UpstreamName, local: Socket): Promise<void> {
   const left = new AbortController();
   local.on('error', () => undefined).once('close', () => left.abort());
   try {
     const remote = await connectTo(link, name, { allowHalfOpen: true, signal: left.signal });
-    forward(local, remote);
-    forward(remote, local);
+    relay(new SocketEnd(local), new SocketEnd(remote), () => undefined);
   } catch (error) {
     // The client sees only that its connection is closed, so the reason goes to the log.
     if (!left.signal.aborted) link.warn('closed a local connection', messageOf(error));
     local.destroy();
   }
-}
-
-/** Passes on the data and the end of one socket. When that socket fails, the other one is cut too. */
-function forward(from: Socket, to: Socket): void {
-  from.on('error', () => undefined).once('close', () => (from.readableEnded ? to.destroySoon() : to.destroy()));
-  from.pipe(to);
 }

@@ -5,6 +5,7 @@ import {
   type IncomingConnection,
   MeshAcceptor,
   type OpenStream,
+  prepareSocket,
   REFUSAL,
   type Refusal,
   ADMISSION_PROTOCOL,
@@ -86,9 +87,14 @@ export class Acceptor {
     runtime.registry.add(stream);
     socket.once('close', () => runtime.registry.remove(stream));
     attachCaller(socket, peer);
+    prepareSocket(socket);
     // A caller's TCP proxy offers no `h2` in ALPN, and Node refuses HTTP/2 on a connection that has not negotiated it.
     if (this.#isHttp2) socket.alpnProtocol = 'h2';
-    connection.accept(() => socket.destroyed || this.#emit('connection', socket));
+    // While an HTTP server waits for the admission frame to be sent, its caller may leave without a request.
+    if (this.#protocol !== 'tcp') return connection.accept(() => (socket.readable ? this.#emit('connection', socket) : socket.destroy()));
+    // A TCP server gets the socket at once, because it would miss the `end` of a caller that only wants to read.
+    connection.accept();
+    this.#emit('connection', socket);
   }
 
   /** Counts a connection as observed traffic. One that is admitted to an HTTP server is left out, because its requests are counted. */

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Clock } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import { type ConnectionLinks, RelayedConnection } from './relayed-connection.ts';
 
 /**
@@ -42,7 +43,7 @@ export class Relay {
   #accept(caller: Socket): void {
     if (this.#links.forward.faults.isRefusing) {
       caller.on('error', () => undefined);
-      caller.resetAndDestroy();
+      resetSocket(caller);
       return;
     }
     const callee = connect({ port: this.#target, host: '127.0.0.1', allowHalfOpen: true, noDelay: true });

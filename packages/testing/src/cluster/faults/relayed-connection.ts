@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { type Clock, sleep } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import type { Link } from './links.ts';
 
 /** Limits the data that a link holds back. A sender of more has to wait. */
@@ -33,7 +34,7 @@ export class RelayedConnection {
 
   /** Resets both sides. */
   reset(): void {
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    for (const socket of this.#sockets) resetSocket(socket);
   }
 
   /** Relays data and the end of one direction in order. */
@@ -56,7 +57,7 @@ export class RelayedConnection {
     };
     source.on('data', (chunk: Buffer) => follow(chunk.length, () => void (target.writable && target.write(chunk))));
     source.on('end', () => follow(0, () => void (target.writable && target.end())));
-    source.on('close', (hadError) => follow(0, () => (hadError ? target.resetAndDestroy() : target.destroySoon())));
+    source.on('close', (hadError) => follow(0, () => (hadError ? resetSocket(target) : target.destroySoon())));
     // An accepted socket may have been paused until its caller was known.
     source.resume();
   }

@@ -42,6 +42,10 @@ export class ClientSession extends Session {
     return this.streams.size < (this.#streamLimit ?? 0) && !this.#isRetired && !this.isClosed;
   }
 
+  get isRetired(): boolean {
+    return this.#isRetired;
+  }
+
   /** Whether the connection has carried streams, and carries none now. */
   get isIdleAfterUse(): boolean {
     return this.lastStreamId > 0 && this.streams.size === 0;
