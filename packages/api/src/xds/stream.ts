@@ -16,6 +16,7 @@ import {
   translateSnapshot,
   type Translation,
   updateTranslation,
+  withAccessRulesOf,
 } from '@lictor/xds/internal';
 import type { ByteBudget } from '../grpc/byte-budget.ts';
 import { forEachMessage, type GrpcCall } from '../grpc/call.ts';
@@ -47,6 +48,10 @@ export class AdsStream {
   /** The newest snapshot, until its build begins. */
   #unbuilt: ProxySnapshot | undefined;
   #built: Translation | undefined;
+  /** The last snapshot whose inbound listeners the proxy has accepted. */
+  #accepted: ProxySnapshot | undefined;
+  /** Whether the session has the substitutes for the listeners of `#built`. */
+  #hasSubstitutes = false;
   #buildError = '';
   #warnings: readonly string[] = [];
   /** The likely causes of the rejections in force, by their text. */
@@ -118,6 +123,8 @@ export class AdsStream {
     if (isAnswer && request.error !== undefined) this.#onRejection();
     else if (isAnswer) this.#timesMs[request.kind] = this.#deps.clock.now();
     this.#chargeNames();
+    if (request.kind === 'listeners' || request.error !== undefined) this.#reviewRejections();
+    if (request.kind === 'listeners' && this.#needsSubstitutes()) this.#requestBuild();
     this.#requestSend();
   }
 
@@ -126,8 +133,18 @@ export class AdsStream {
   }
 
   #onRejection(): void {
-    const { clock, logger, metrics } = this.#deps;
-    metrics.incrCounter('xds.server.rejected');
+    this.#deps.metrics.incrCounter('xds.server.rejected');
+    this.#retry ??= this.#deps.clock.setTimer(RETRY_REJECTED_MS, () => {
+      this.#retry = undefined;
+      this.#session.retry();
+      this.#requestSend();
+    });
+  }
+
+  /** Logs the new rejections with their likely causes, and remembers a snapshot whose inbound listeners are accepted. */
+  #reviewRejections(): void {
+    const { logger } = this.#deps;
+    if (this.#session.inboundState() === 'accepted') this.#accepted = this.#built?.snapshot;
     const known = this.#causes;
     this.#causes = new Map();
     for (const { kind, names, detail } of this.#session.rejections()) {
@@ -136,49 +153,70 @@ export class AdsStream {
       if (!known.has(detail))
         logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail, causes: causes.join('; ') });
     }
-    this.#retry ??= clock.setTimer(RETRY_REJECTED_MS, () => {
-      this.#retry = undefined;
-      this.#session.retry();
-      this.#requestSend();
-    });
+  }
+
+  #needsSubstitutes(): boolean {
+    return !this.#hasSubstitutes && this.#accepted !== undefined && this.#session.inboundState() === 'rejected';
   }
 
   async #build(): Promise<void> {
-    if (this.#unbuilt === undefined) return;
     const { signal } = this.#call;
-    await this.#deps.updates.wait(signal);
-    await this.#deps.slices.run(this.#buildNewest(), signal);
+    const { updates, slices } = this.#deps;
+    if (this.#unbuilt !== undefined) {
+      await updates.wait(signal);
+      await slices.run(this.#buildNewest(), signal);
+    }
+    if (this.#needsSubstitutes()) await slices.run(this.#buildSubstitutes(), signal);
     this.#requestSend();
   }
 
   /** Takes the snapshot only in its first step, so that one which arrives while the job is queued replaces the older one. */
   *#buildNewest(): Steps {
-    const { clock, logger, metrics, encoder, envoyVersion, trafficLog } = this.#deps;
     const snapshot = this.#unbuilt!;
     this.#unbuilt = undefined;
     this.#isBuilding = true;
-    try {
-      const environment = { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true };
-      let built = this.#built && (yield* updateTranslation(this.#built, snapshot, environment, encoder));
-      if (built === undefined) {
-        metrics.incrCounter('xds.server.built');
-        built = yield* translateSnapshot(snapshot, environment, encoder, this.#built);
-      }
-      this.#session.update(built.resources);
-      const warnings = [...built.warnings, ...auditWarnings(snapshot)];
-      for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
-      if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
-      this.#built = built;
-      // The source of the snapshots has logged a gateway's problems.
-      this.#warnings = [...warnings, ...(snapshot.Gateway?.Problems ?? [])];
-      this.#buildError = '';
-    } catch (thrown) {
-      const { message } = LictorError.from(thrown);
-      if (message !== this.#buildError)
-        logger.error('the configuration cannot be built, so the proxy keeps what it has', { error: message });
-      this.#buildError = message;
-    }
+    let built = yield* this.#translate(snapshot);
+    const error = typeof built === 'string' ? built : '';
+    if (error !== '' && error !== this.#buildError)
+      this.#deps.logger.error('the configuration cannot be built, so the proxy keeps what it has', { error });
+    this.#buildError = error;
+    if (error !== '' && this.#built !== undefined) built = yield* this.#translate(withAccessRulesOf(snapshot, this.#built.snapshot));
+    if (typeof built !== 'string') this.#use(built);
     this.#isBuilding = false;
+  }
+
+  /** A rejected listener would keep its old intentions, so it is built again from the settings that the proxy has last accepted. */
+  *#buildSubstitutes(): Steps {
+    this.#hasSubstitutes = true;
+    const built = yield* this.#translate(withAccessRulesOf(this.#built!.snapshot, this.#accepted!));
+    if (typeof built !== 'string') this.#session.substituteListeners(built.resources);
+  }
+
+  /** Returns the translation, or why there is none. */
+  *#translate(snapshot: ProxySnapshot): Steps<Translation | string> {
+    const { metrics, encoder, envoyVersion, trafficLog } = this.#deps;
+    const environment = { envoyVersion, trafficLog, publicRoots: machineCas, discoversFilters: true };
+    try {
+      const updated = this.#built && (yield* updateTranslation(this.#built, snapshot, environment, encoder));
+      if (updated !== undefined) return updated;
+      metrics.incrCounter('xds.server.built');
+      return yield* translateSnapshot(snapshot, environment, encoder, this.#built);
+    } catch (thrown) {
+      return LictorError.from(thrown).message;
+    }
+  }
+
+  #use(built: Translation): void {
+    const { clock, logger, metrics } = this.#deps;
+    this.#session.update(built.resources);
+    const warnings = [...built.warnings, ...auditWarnings(built.snapshot)];
+    for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
+    if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);
+    this.#built = built;
+    this.#hasSubstitutes = false;
+    // The source of the snapshots has logged a gateway's problems.
+    this.#warnings = [...warnings, ...(built.snapshot.Gateway?.Problems ?? [])];
+    this.#reviewRejections();
   }
 
   /**

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Random } from '@lictor/base';
+import { messageOf, type Random } from '@lictor/base';
 import type { ProxySnapshot, UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type Counters, OWN_COUNTERS } from '../counters/counter.ts';
 import type { HttpHandler } from '../http/exchange.ts';
@@ -102,7 +102,12 @@ export class Upstreams {
 
   #apply(id: string, snapshot: OutboundSnapshot): ChainUpstream {
     const upstream = this.#byId.get(id) ?? this.#add(id, snapshot.Upstreams[id]!);
-    upstream.update(snapshot.Upstreams[id]!, snapshot);
+    try {
+      upstream.update(snapshot.Upstreams[id]!, snapshot);
+    } catch (error) {
+      // The other upstreams, the intentions and the certificates of the snapshot must still apply.
+      this.#deps.logger.error('failed to update an upstream', { upstream: id, error: messageOf(error) });
+    }
     if (this.#isDraining) upstream.drain();
     return upstream;
   }

@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto';
-import { compactBytes, memoised, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { compactBytes, memoised, messageOf, shareSteps, type Steps, WeakValueMap } from '@lictor/base';
 import { encodeMessageInSteps } from '../proto/wire.ts';
 import {
   type Cluster,
@@ -17,6 +16,7 @@ import type { EncodedResource, EncodedResources, ResourcesByName } from './types
 
 /** A version has 128 bits of the hash, so that nobody can craft a resource that collides with another proxy's. */
 const VERSION_LENGTH = 32;
+const NETWORK_RBAC = 'envoy.extensions.filters.network.rbac.v3.RBAC';
 
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
 export class ResourceEncoder {
@@ -33,9 +33,9 @@ export class ResourceEncoder {
   }
 
   /**
-   * Works in short steps, between which the caller can let the event loop turn.
+   * Works in short steps, between which the caller can let the event loop turn. A resource that does not fit its type gets an `error`, and
+   * does not affect the others.
    * @param before the proxy's last result, whose maps are reused for the kinds that are unchanged
-   * @throws LictorError `invalid-argument` that names the resource which does not fit its type
    */
   *encode(resources: Resources, before?: EncodedResources): Steps<EncodedResources> {
     return {
@@ -75,11 +75,16 @@ export class ResourceEncoder {
   }
 
   *#encodeNew(kind: ResourceKind, resource: Resource, version: string): Steps<EncodedResource> {
-    const { types, routes, clusters, filters } = referencesOf(resource);
-    for (const type of [RESOURCE_TYPES[kind], ...types]) yield* loadProtoType(type);
+    const { types, routes, clusters, mirrors, filters } = referencesOf(resource);
     const children = kind === 'clusters' ? endpointNamesOf(resource as Cluster) : [...routes];
-    const references = { children, clusters: [...clusters], ...(filters.size > 0 && { filters: [...filters] }) };
-    const encoded = { name: resourceName(resource), version, ...references, bytes: compactBytes(yield* encodeAny(kind, resource)) };
+    const references = {
+      children,
+      clusters: [...clusters.union(mirrors)],
+      ...(mirrors.size > 0 && { mirrors: [...mirrors.difference(clusters)] }),
+      ...(filters.size > 0 && { filters: [...filters] }),
+      ...((filters.size > 0 || types.has(NETWORK_RBAC)) && { hasIntentions: true }),
+    };
+    const encoded = { name: resourceName(resource), version, ...references, ...(yield* encodeAny(kind, resource, types)) };
     this.#byVersion.set(version, encoded);
     this.#onEncoded?.();
     return encoded;
@@ -97,18 +102,19 @@ export function combinedVersion(resources: readonly { readonly version: string }
   ).slice(0, 12);
 }
 
-function* encodeAny(kind: ResourceKind, resource: Resource): Steps<Uint8Array> {
+function* encodeAny(kind: ResourceKind, resource: Resource, innerTypes: Iterable<string>): Steps<Pick<EncodedResource, 'bytes' | 'error'>> {
   const type = RESOURCE_TYPES[kind];
   try {
+    for (const each of [type, ...innerTypes]) yield* loadProtoType(each);
     const value = yield* encodeMessageInSteps(type, resource);
-    return Buffer.concat([
+    const bytes = Buffer.concat([
       encodeField('google.protobuf.Any', 'type_url', typeUrlOf(type)),
       encodeField('google.protobuf.Any', 'value', value),
     ]);
+    return { bytes: compactBytes(bytes) };
   } catch (error) {
     // The library's message quotes the value, so it is dropped for secrets.
-    const reason = kind === 'secrets' ? 'malformed' : LictorError.from(error).message;
-    throw new LictorError('invalid-argument', `${resourceName(resource)} (${kind}): ${reason}`);
+    return { bytes: new Uint8Array(), error: kind === 'secrets' ? 'malformed' : messageOf(error) };
   }
 }
 
@@ -120,12 +126,19 @@ function endpointNamesOf({ name = '', type, eds_cluster_config }: Cluster): read
  * Finds the types and resources that a resource refers to. It looks at the names of fields, which all of Envoy's filters use alike, so it
  * also covers escape hatches and extensions.
  */
-function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters' | 'filters', ReadonlySet<string>> {
-  const found = { types: new Set<string>(), routes: new Set<string>(), clusters: new Set<string>(), filters: new Set<string>() };
+function referencesOf(resource: Resource): Record<'types' | 'routes' | 'clusters' | 'mirrors' | 'filters', ReadonlySet<string>> {
+  const found = {
+    types: new Set<string>(),
+    routes: new Set<string>(),
+    clusters: new Set<string>(),
+    mirrors: new Set<string>(),
+    filters: new Set<string>(),
+  };
   const visit = (value: unknown, field: string, parent: string): void => {
     if (typeof value === 'string') {
       if (field === '@type') found.types.add(value.slice(value.lastIndexOf('/') + 1));
       else if (field === 'route_config_name') found.routes.add(value);
+      else if (field === 'cluster' && parent === 'request_mirror_policies') found.mirrors.add(value);
       else if (field === 'cluster' || field === 'cluster_name' || (field === 'name' && parent === 'clusters')) found.clusters.add(value);
     } else if (Array.isArray(value)) for (const item of value) visit(item, field, parent);
     else if (typeof value === 'object' && value !== null) {

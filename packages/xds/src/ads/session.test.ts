@@ -1,8 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { runToEnd } from '@lictor/base';
 import { runTranscript, runTranscriptFile, type TranscriptCommands } from '@lictor/test-kit';
 import { describe, expect, it } from 'vitest';
 import { RESOURCE_TYPES, type ResourceKind } from '../proto/index.ts';
+import { ResourceEncoder } from './encoder.ts';
 import { AdsSession } from './session.ts';
 import type { AdsRequest, AdsVariant, EncodedResource, EncodedResources } from './types.ts';
 
@@ -57,6 +59,18 @@ describe('an ADS session', () => {
     session.update(resourcesOf(subscribe));
     expect(session.unknownBytes()).toBe(0);
   });
+});
+
+it('sends a new route whose mirror has an unusable cluster, and reports that cluster', () => {
+  const [session, encoder] = [new AdsSession('delta'), new ResourceEncoder()];
+  const route = { cluster: 'api', request_mirror_policies: [{ cluster: 'copies' }] };
+  const routes = [{ name: 'main', virtual_hosts: [{ routes: [{ route }] }] }];
+  const clusters = [{ name: 'copies', ring_hash_lb_config: { maximum_ring_size: -1 } }];
+  session.receive({ ...REQUEST, kind: 'clusters' });
+  session.receive({ ...REQUEST, kind: 'routes', subscribe: ['main'], initialVersions: { main: VERSION } });
+  session.update(runToEnd(encoder.encode({ secrets: [], endpoints: [], listeners: [], warnings: [], clusters, routes })));
+  expect(session.takeResponses().flatMap(({ resources }) => resources)).toMatchObject([{ name: 'main' }]);
+  expect(session.rejections()).toMatchObject([{ names: ['copies'], detail: expect.stringContaining('-1') }]);
 });
 
 function namesOf(count: number, length: number): string[] {

@@ -58,6 +58,19 @@ export class AdsSession {
     for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind] ?? new Map();
   }
 
+  /** Says what has become of the listeners of the last update that enforce intentions. */
+  inboundState(): 'accepted' | 'rejected' | 'pending' {
+    const { listeners } = this.#of;
+    const inbound = [...listeners.available.values()].filter(({ hasIntentions }) => hasIntentions);
+    if (inbound.some(({ name }) => listeners.isRejected(name))) return 'rejected';
+    return inbound.every(({ name, version }) => listeners.versionOf(name) === version) ? 'accepted' : 'pending';
+  }
+
+  /** Sends these listeners in place of the rejected ones of the last update. */
+  substituteListeners({ listeners }: EncodedResources): void {
+    this.#of.listeners.substitute(listeners);
+  }
+
   /** Sends the rejected resources again, because the cause may have been temporary, such as a port that was in use. */
   retry(): void {
     for (const { kind, names } of this.rejections()) this.#of[kind].forceResend(names);
@@ -108,10 +121,10 @@ export class AdsSession {
     const lacking = resource.clusters.filter(
       (name) => clusters.available.has(name) && clusters.wants(name) && clusters.versionOf(name) === '',
     );
-    // A working route is not replaced by one to a rejected cluster. Listeners and filters cannot wait like that, because they carry the
-    // intentions.
+    // A working route is not replaced by one to a rejected cluster, unless that is only a mirror. Listeners and filters cannot wait like
+    // that, because they carry the intentions.
     const hasWorkingRoute = kind === 'routes' && routes.versionOf(resource.name) !== '';
-    return lacking.some((name) => hasWorkingRoute || !clusters.isRejected(name));
+    return lacking.some((name) => !clusters.isRejected(name) || (hasWorkingRoute && !resource.mirrors?.includes(name)));
   }
 
   #mayRemove(kind: ResourceKind): boolean {

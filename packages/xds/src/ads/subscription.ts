@@ -17,6 +17,7 @@ const UNCERTAIN = { version: '' };
  * 1. At most one response is unanswered. Changes in the meantime go into the next one, so a slow proxy needs no queue.
  * 2. A rejected version is sent again only after `forceResend`.
  * 3. After a NACK of several resources the delta variant sends them one by one. That finds the faulty one, and delivers the others.
+ * 4. The substitute for a rejected resource is sent once. The resource still counts as rejected.
  */
 export class Subscription {
   #available: ResourcesByName = new Map();
@@ -30,6 +31,8 @@ export class Subscription {
   /** The names that are sent next whatever version the proxy has, because it waits for them. */
   readonly #forced = new Set<string>();
   readonly #rejected = new Map<string, { readonly version: string; readonly detail: string }>();
+  /** The substitutes that have not been sent yet. */
+  #substitutes: Map<string, EncodedResource> | undefined;
   #pending: AdsResponse | undefined;
   #phase: 'unasked' | 'asked' | 'answered' = 'unasked';
   #hasNamed = false;
@@ -47,6 +50,12 @@ export class Subscription {
   set available(resources: ResourcesByName) {
     this.#isSettled &&= resources === this.#available;
     this.#available = resources;
+    this.#substitutes = undefined;
+  }
+
+  /** Offers resources in place of the rejected ones with the same names, until the available resources are set again. */
+  substitute(resources: ResourcesByName): void {
+    this.#substitutes = new Map(resources.entries().filter(([, { error }]) => error === undefined));
   }
 
   get isAsked(): boolean {
@@ -77,7 +86,7 @@ export class Subscription {
   }
 
   isRejected(name: string): boolean {
-    return this.#rejected.has(name) && this.#rejected.get(name)?.version === this.available.get(name)?.version;
+    return this.#rejectionOf(name) !== undefined;
   }
 
   /** @returns whether the request answers the pending response. @throws LictorError `too-large` */
@@ -104,9 +113,13 @@ export class Subscription {
 
   /** The resources that have to be sent. */
   due(): EncodedResource[] {
-    return this.#wanted().filter(
-      ({ name, version }) => this.#forced.has(name) || (this.versionOf(name) !== version && !this.isRejected(name)),
-    );
+    return this.#wanted().flatMap((resource) => {
+      const { name, version, error } = resource;
+      if (!this.isRejected(name)) return this.#forced.has(name) || this.versionOf(name) !== version ? resource : [];
+      const substitute = this.#substitutes?.get(name);
+      if (substitute !== undefined && substitute.version !== this.versionOf(name)) return substitute;
+      return this.#forced.has(name) && error === undefined ? resource : [];
+    });
   }
 
   /** The names that the proxy has, and that no longer exist. */
@@ -141,9 +154,11 @@ export class Subscription {
   }
 
   rejections(): Rejection[] {
-    if (this.#rejected.size === 0) return [];
-    const names = [...this.#rejected.keys()].filter((name) => this.isRejected(name));
-    const byDetail = Map.groupBy(names, (name) => this.#rejected.get(name)!.detail);
+    if (this.#isSettled) return [];
+    const names = this.#wanted()
+      .map(({ name }) => name)
+      .filter((name) => this.isRejected(name));
+    const byDetail = Map.groupBy(names, (name) => this.#rejectionOf(name)!);
     return [...byDetail].map(([detail, group]) => ({ kind: this.#kind, names: group, detail }));
   }
 
@@ -155,10 +170,16 @@ export class Subscription {
       this.#isSettled = this.#forced.size === 0 && this.isCurrent() && this.unknownBytes() === 0;
       return undefined;
     }
-    const resources = this.#variant === 'delta' ? this.#isolateSuspects(due) : this.#isRoot ? this.#wholeState(removed) : due;
+    const resources = this.#variant === 'delta' ? this.#isolateSuspects(due) : this.#isRoot ? this.#wholeState(due, removed) : due;
     for (const name of [...removed, ...resources.map((resource) => resource.name)]) this.#forced.delete(name);
+    for (const resource of resources) if (this.#substitutes?.get(resource.name) === resource) this.#substitutes.delete(resource.name);
     this.#phase = 'answered';
     return (this.#pending = { kind: this.#kind, nonce, resources, removed });
+  }
+
+  #rejectionOf(name: string): string | undefined {
+    const [resource, rejected] = [this.available.get(name), this.#rejected.get(name)];
+    return resource?.error ?? (rejected?.version === resource?.version ? rejected?.detail : undefined);
   }
 
   #wanted(): EncodedResource[] {
@@ -171,17 +192,21 @@ export class Subscription {
     return unsuspected.length > 0 ? unsuspected : due.slice(0, 1);
   }
 
-  #wholeState(removed: readonly string[]): readonly EncodedResource[] {
+  #wholeState(due: readonly EncodedResource[], removed: readonly string[]): readonly EncodedResource[] {
+    const dueByName = new Map(due.map((resource) => [resource.name, resource]));
+    const present = this.#wanted().flatMap(
+      (each) => dueByName.get(each.name) ?? (each.error === undefined ? each : this.#held.get(each.name)) ?? [],
+    );
     const gone = new Set(removed);
     const kept = this.obsolete().flatMap((name) => (gone.has(name) ? [] : this.#held.get(name)!));
-    return [...this.#wanted(), ...kept.filter((held): held is EncodedResource => 'bytes' in held)];
+    return [...present, ...kept].filter((held): held is EncodedResource => 'bytes' in held);
   }
 
   #accept({ resources, removed }: AdsResponse): void {
     for (const name of removed) this.#held.delete(name);
     for (const resource of resources) {
       this.#held.set(resource.name, resource);
-      this.#rejected.delete(resource.name);
+      if (this.#rejected.get(resource.name)?.version === resource.version) this.#rejected.delete(resource.name);
     }
   }
 
@@ -192,7 +217,8 @@ export class Subscription {
     for (const { name, version } of changed) {
       // Envoy applies the valid part of some responses that it rejects.
       if (changed.length > 1 || this.#variant === 'sotw') this.#held.set(name, UNCERTAIN);
-      if (changed.length === 1 || this.#variant === 'sotw') this.#rejected.set(name, { version, detail });
+      const isSubstitute = this.isRejected(name) && version !== this.available.get(name)?.version;
+      if (!isSubstitute && (changed.length === 1 || this.#variant === 'sotw')) this.#rejected.set(name, { version, detail });
     }
   }
 

@@ -14,6 +14,12 @@ export interface EncodedResource {
   readonly filters?: readonly string[];
   /** The clusters to which a listener, a route or a filter sends traffic. */
   readonly clusters: readonly string[];
+  /** The clusters among those that get only copies of requests. */
+  readonly mirrors?: readonly string[];
+  /** Whether this is a listener that enforces intentions. */
+  readonly hasIntentions?: boolean;
+  /** Why the resource does not fit its type. It then has no bytes, and counts as rejected without being sent. */
+  readonly error?: string;
   /** A `google.protobuf.Any`. */
   readonly bytes: Uint8Array;
 }

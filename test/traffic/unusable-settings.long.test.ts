@@ -1,0 +1,49 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freePorts } from '../support/process.ts';
+import { ask } from './support/apps.ts';
+import { PROXIES, TestMesh } from './support/mesh.ts';
+
+const ring = (RingHashConfig: object) => ({
+  Kind: 'service-resolver',
+  Name: 'stock',
+  LoadBalancer: { Policy: 'ring_hash', RingHashConfig },
+});
+const defaults = (fields: object) => ({ Kind: 'proxy-defaults', Name: 'global', ...fields });
+
+/** The servers accept each of these, as Consul's do. */
+const ENTRIES = {
+  'a cluster that cannot be encoded': ring({ MaximumRingSize: -1 }),
+  'a cluster that Envoy rejects': ring({ MinimumRingSize: 9, MaximumRingSize: 1 }),
+  'a public listener that cannot be built': defaults({ Config: { envoy_public_listener_json: '{' } }),
+  'listeners that Envoy rejects': defaults({ AccessLogs: { Enabled: true, TextFormat: '%NO_SUCH_OPERATOR%' } }),
+};
+
+describe.each(PROXIES)('the %s sidecar of a TCP service', (kind) => {
+  let mesh: TestMesh;
+  let port = 0;
+  const decide = async (Action: string): Promise<void> => {
+    await mesh.write({ Kind: 'service-intentions', Name: 'shop', Sources: [{ Name: 'web', Action }] });
+    await expect.poll(async () => ((await ask(port).catch(() => undefined)) ? 'allow' : 'deny')).toBe(Action);
+  };
+
+  beforeAll(async () => {
+    mesh = await TestMesh.start();
+    const [LocalBindPort] = await freePorts(1);
+    await mesh.service('shop', { kind, proxy: { Upstreams: [{ DestinationName: 'stock', LocalBindPort }] } });
+    port = (await mesh.caller('shop')).shop;
+  });
+  afterAll(() => mesh.stop());
+
+  it.each(Object.entries(ENTRIES))('follows its intentions in spite of %s', async (_, entry) => {
+    const status = async () => (await mesh.agent.json<{ State: string }[]>('/v1/agent/lictor/proxies')).map(({ State }) => State).join();
+    const isReported = () => expect.poll(status).toMatch(kind === 'Envoy' ? /rejected|failed/ : /current,current/);
+    await decide('allow');
+    await mesh.write(entry);
+    await isReported();
+    await decide('deny');
+    await decide('allow');
+    await isReported();
+    await mesh.remove(entry.Kind, entry.Name);
+    await expect.poll(status).toBe('current,current');
+  });
+});
