@@ -255,6 +255,31 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
     await expect.poll(() => copies.toSorted()).toEqual(['one order', 'two order']);
   });
 
+  it('serves a route whose mirror cannot take HTTP requests, and reports the mirror', async () => {
+    const { main } = await listen({ main: {} });
+    const Mirrors = [{ Name: 'db' }, { Name: '' }];
+    await route('main', { Rules: [{ Filters: { Mirrors }, ...to('shop') }] }, [...BOUND, 'PartiallyInvalid=True UnsupportedValue']);
+    await expect.poll(() => appAt(main, 'any')).toBe('shop');
+  });
+
+  it('grants a preflight request if any of the rules that differ by a header allows its origin', async () => {
+    const ruleFor = (Value: string) => ({
+      Matches: [{ Headers: [{ Match: 'exact', Name: 'X-Version', Value }] }],
+      Filters: { CORS: { AllowOrigins: [`https://${Value}.test`] } },
+      ...to('shop'),
+    });
+    const main = await serve(ruleFor('one'), ruleFor('two'));
+    const grantFor = async (name: string) => {
+      const headers = {
+        origin: `https://${name}.test`,
+        'access-control-request-method': 'GET',
+        'access-control-request-headers': 'a, x-version',
+      };
+      return (await ask(main, '/', { method: 'OPTIONS', headers })).headers['access-control-allow-origin'];
+    };
+    expect(await Promise.all(['one', 'two', 'three'].map(grantFor))).toEqual(['https://one.test', 'https://two.test', undefined]);
+  });
+
   it('chooses among the listeners of a port by the server name, and keeps the connections of the others at a change', async () => {
     const [site, bank] = [await hostCertificate('*.site.test'), await hostCertificate('bank.site.test')];
     const [[Port = 0], TLS] = [await freePorts(1), tls('inline-certificate', 'site')];

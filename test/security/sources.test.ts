@@ -180,6 +180,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
         'packages/traffic/src/outbound/redirect.ts':
           'reads the scheme that the listener, a trusted load balancer or the calling application wrote',
         'packages/mesh/src/discovery-chain/match-route.ts': 'lists the headers whose lines Envoy joins',
+        'packages/mesh/src/edge/preflight.ts': 'lists the headers that a preflight request has too, and reads none of them',
         'packages/traffic/src/http/forwarded.ts': 'as with Envoy, hashes and variables use what the local application sends; no rule does',
         'packages/traffic/src/http/read-request.ts': 'as with Envoy, routes and variables read the scheme from it; no rule does',
         'packages/traffic/src/inbound/client-cert.ts': 'writes the header from the verified certificate, and never reads it',

@@ -46,6 +46,7 @@ export { createHostTable, withoutPort } from './edge/hosts.ts';
 export * from './edge/http-rules.ts';
 export { ingressDnsNames, ingressGatewayConfig, type IngressPlace } from './edge/ingress-gateway.ts';
 export { findOwnField } from './edge/own-fields.ts';
+export * from './edge/public-reasons.ts';
 export { type GatewayWrite, reconcileGateways } from './edge/reconcile.ts';
 export { EDGE_LIMITS, HIDDEN_DOT_SEGMENT } from './edge/settings.ts';
 export * from './envoy-extension/extension.ts';

@@ -33,6 +33,8 @@ function readLink(Link: GatewayService, reads: TargetReads): readonly NamedTarge
     reads.omissions?.addText(`the gateway leaves out the service ${service}, because it gets no certificate for it: ${error.message}`);
     return [];
   }
+  if (Link.CAFile === undefined && Link.SNI !== undefined)
+    reads.omissions?.addText(`the gateway calls the service ${service} without TLS, because it has an SNI but no CAFile`);
   const central = readyOrThrow(reads.read('ConfigEntry.ResolveServiceConfig', { service, upstreams: [] }, options));
   const proxyConfig = mapReady(central, (answer) => answer.proxyConfig);
   const inbound = readInbound(service, proxyConfig, false, reads);

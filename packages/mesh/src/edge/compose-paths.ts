@@ -1,5 +1,5 @@
 import type { RouteMatch } from '@lictor/protocol/internal';
-import { compileRouteMatch } from '../discovery-chain/match-route.ts';
+import { compileRouteMatch, spellRoutePath } from '../discovery-chain/match-route.ts';
 import { quoteRegex } from '../regex.ts';
 
 /** A path condition, and the text that replaces the matched part of the path. */
@@ -19,7 +19,7 @@ type Composed = PathStep | 'disjoint' | 'inexpressible';
  */
 export function composePaths(outer: PathStep, inner: PathStep): Composed {
   const { PathExact, PathRegex } = outer.match;
-  if (PathExact !== undefined) return afterKnownPath(outer, outer.rewrite ?? PathExact, inner);
+  if (PathExact !== undefined) return afterKnownPath(outer, outer.rewrite ?? literalOf(outer.match), inner);
   if (PathRegex === undefined) return afterPrefix(outer, inner);
   return outer.rewrite === undefined ? afterRegex(PathRegex, inner) : afterKnownPath(outer, outer.rewrite, inner);
 }
@@ -62,11 +62,12 @@ function afterRegex(PathRegex: string, { match, rewrite }: PathStep): Composed {
 }
 
 function rewritten(path: string, { match, rewrite }: PathStep): string | undefined {
-  return rewrite === undefined ? undefined : rewrite + path.slice(literalOf(match).length);
+  // After a regular expression the rewrite replaces the whole path.
+  return rewrite === undefined || match.PathRegex !== undefined ? rewrite : rewrite + path.slice(literalOf(match).length);
 }
 
 function literalOf({ PathExact, PathPrefix = '/' }: RouteMatch): string {
-  return PathExact ?? PathPrefix;
+  return spellRoutePath(PathExact ?? PathPrefix);
 }
 
 function pathOnly({ Header: _header, QueryParam: _query, Methods: _methods, ...path }: RouteMatch): RouteMatch {

@@ -1,31 +1,24 @@
-import type { EdgeFilters, EdgeRule, HeaderModifiers, RouteValueMatch } from '@lictor/protocol/internal';
+import type { EdgeFilters, EdgeRule, HeaderModifiers, RouteMatch, RouteValueMatch } from '@lictor/protocol/internal';
 import { CORS_ORIGIN, type CorsFilter } from '../config-entry/kinds/http-route.ts';
 import { quoteRegex } from '../regex.ts';
 import { headerFilters } from './filters.ts';
 import { SCHEME_PORTS } from './hosts.ts';
+import { preflightMatches, REQUESTED_HEADERS, REQUESTED_METHOD } from './preflight.ts';
 
-const REQUESTED_METHOD = 'access-control-request-method';
-const REQUESTED_HEADERS = 'access-control-request-headers';
 /** The answer depends on the origin also when that is not allowed, which a cache has to know. */
 const VARIES: HeaderModifiers = { Add: { vary: 'origin' } };
 
 /**
- * Returns the rules that give a rule its CORS filter: two that answer preflight requests, and two that serve the others, each for the allowed
- * origins and then for all. They need only matches and headers, so the built-in proxy and Envoy cannot differ.
+ * Returns the rules that give a rule its CORS filter: those that answer preflight requests, and those that serve the others, each for the
+ * allowed origins and then for all.
  */
 export function withCors(rule: EdgeRule, cors: CorsFilter | undefined): readonly EdgeRule[] {
   if (cors === undefined) return [rule];
-  const { Methods, Header = [], ...conditions } = rule.Match;
-  // A preflight request belongs to the rule of the request that it announces.
-  const announced = { Name: REQUESTED_METHOD, ...(Methods ? { Regex: Methods.join('|') } : { Present: true }) };
-  const preflight = (origin: RouteValueMatch, ResponseHeaders: HeaderModifiers): EdgeRule => ({
-    Match: { ...conditions, Methods: ['OPTIONS'], Header: [...Header, announced, origin] },
-    Backends: [],
-    Preflight: { ResponseHeaders },
-  });
-  const refusal = preflight({ Name: 'origin', Present: true }, VARIES);
-  const plain = withResponseHeaders(rule, VARIES);
-  if (cors.AllowOrigins.length === 0) return [refusal, plain];
+  const { certain, possible, served } = preflightMatches(rule.Match);
+  // A request that may belong to a later rule is not refused here, because that rule may allow its origin.
+  const refusals = preflightRules(certain, { Name: 'origin', Present: true }, VARIES);
+  const plain = withResponseHeaders({ ...rule, Match: served }, VARIES);
+  if (cors.AllowOrigins.length === 0) return [...refusals, plain];
 
   const allowed = { Name: 'origin', Regex: `(?i)${cors.AllowOrigins.map(originRegexOf).join('|')}` };
   const granted = {
@@ -38,18 +31,28 @@ export function withCors(rule: EdgeRule, cors: CorsFilter | undefined): readonly
     ...listHeader('access-control-allow-headers', cors.AllowHeaders, REQUESTED_HEADERS),
     'access-control-max-age': String(cors.MaxAge || 5),
   };
+  const vary = ['origin', REQUESTED_METHOD, REQUESTED_HEADERS].join();
   return [
-    preflight(allowed, { Set: { ...granted, ...permitted, vary: ['origin', REQUESTED_METHOD, REQUESTED_HEADERS].join() } }),
-    refusal,
-    withResponseHeaders({ ...rule, Match: { ...rule.Match, Header: [...Header, allowed] } }, { ...VARIES, Set: granted }),
+    ...preflightRules([...certain, ...possible], allowed, { Set: { ...granted, ...permitted, vary } }),
+    ...refusals,
+    { ...withResponseHeaders(rule, { ...VARIES, Set: granted }), Match: withHeader(served, allowed), GrantsOrigin: true },
     plain,
   ];
+}
+
+function preflightRules(matches: readonly RouteMatch[], origin: RouteValueMatch, ResponseHeaders: HeaderModifiers): readonly EdgeRule[] {
+  return matches.map((match) => ({ Match: withHeader(match, origin), Backends: [], Preflight: { ResponseHeaders } }));
+}
+
+function withHeader(match: RouteMatch, condition: RouteValueMatch): RouteMatch {
+  return { ...match, Header: [...(match.Header ?? []), condition] };
 }
 
 /** Browsers take `*` literally in a request with credentials, so a wildcard repeats what the request has asked for. */
 function listHeader(name: string, items: readonly string[], asked?: string): Record<string, string> {
   if (items.length === 0) return {};
-  return { [name]: asked !== undefined && items.includes('*') ? `%REQ(${asked})%` : items.join(', ') };
+  const wildcard = asked === undefined ? '*' : `%REQ(${asked})%`;
+  return { [name]: items.includes('*') ? wildcard : items.join(', ') };
 }
 
 function originRegexOf(origin: string): string {

@@ -25,28 +25,33 @@ export function headerFilters(request: Steps, response: Steps): EdgeFilters {
 
 /** Merges successive modifiers into one. No header is both set and added in the result, so it does not matter which a proxy does first. */
 function mergeModifiers(steps: Steps): HeaderModifiers {
-  const [added, set, removed] = [new Map<string, string>(), new Map<string, string>(), new Set<string>()];
-  for (const step of steps) {
-    for (const name of (step?.Remove ?? []).map((each) => each.toLowerCase())) {
+  const removed = new Set<string>();
+  const changes = new Map<string, { readonly action: 'Add' | 'Set'; readonly values: readonly string[] }>();
+  for (const { Remove = [], Set, Add, MoreCookies = [] } of steps.filter((step) => step !== undefined)) {
+    for (const name of Remove.map((each) => each.toLowerCase())) {
       removed.add(name);
-      added.delete(name);
-      set.delete(name);
+      changes.delete(name);
     }
-    for (const [name, value] of inLowerCase(step?.Set)) {
-      added.delete(name);
-      set.set(name, value);
-    }
-    for (const [name, value] of inLowerCase(step?.Add)) {
-      const values = set.has(name) ? set : added;
-      values.set(name, values.has(name) ? `${values.get(name)},${value}` : value);
+    for (const [name, value] of effectiveHeaders(Set)) changes.set(name, { action: 'Set', values: [value] });
+    for (const [name, value] of [...effectiveHeaders(Add), ...MoreCookies.map((cookie) => ['set-cookie', cookie] as const)]) {
+      const { action = 'Add', values = [] } = changes.get(name) ?? {};
+      changes.set(name, { action, values: [...values, value] });
     }
   }
-  return { Add: Object.fromEntries(added), Set: Object.fromEntries(set), Remove: [...removed] };
+  const linesTo = (wanted: 'Add' | 'Set'): Record<string, string> =>
+    Object.fromEntries([...changes].flatMap(([name, { action, values }]) => (action === wanted ? [[name, firstLine(name, values)]] : [])));
+  const MoreCookies = changes.get('set-cookie')?.values.slice(1) ?? [];
+  return { Add: linesTo('Add'), Set: linesTo('Set'), Remove: [...removed], ...(MoreCookies.length > 0 && { MoreCookies }) };
 }
 
-/** Returns headers with lower-case names. A header named `__proto__` is dropped, because RPCs refuse that key. */
-function inLowerCase(values: HeaderModifiers['Add'] = {}): (readonly [string, string])[] {
+/** Joins the values of a header. Cookies are the exception to lists with commas (RFC 6265 sections 3 and 4.2.1). */
+function firstLine(name: string, values: readonly string[]): string {
+  return name === 'set-cookie' ? values[0]! : values.join(name === 'cookie' ? '; ' : ',');
+}
+
+/** Returns headers with lower-case names. It drops empty values, which proxies ignore, and the name `__proto__`, which RPCs refuse. */
+function effectiveHeaders(values: HeaderModifiers['Add'] = {}): (readonly [string, string])[] {
   return Object.entries(values)
     .map(([name, value]) => [name.toLowerCase(), value] as const)
-    .filter(([name]) => name !== '__proto__');
+    .filter(([name, value]) => name !== '__proto__' && value !== '');
 }

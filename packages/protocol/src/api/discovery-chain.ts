@@ -82,6 +82,8 @@ export interface HeaderModifiers {
   readonly Add?: Readonly<Record<string, string>>;
   readonly Set?: Readonly<Record<string, string>>;
   readonly Remove?: readonly string[];
+  /** Further lines of `set-cookie`, which are added last. Only merged modifiers have them, because this header cannot be a list. */
+  readonly MoreCookies?: readonly string[];
 }
 
 /** The destination of a route or a split. Without `Service`, it is the service of the config entry itself. */

@@ -105,6 +105,8 @@ export interface EdgeRule {
   readonly Redirect?: EdgeRedirect;
   /** The rule answers the preflight request of a browser itself, with status 200 and these headers. */
   readonly Preflight?: Pick<EdgeFilters, 'ResponseHeaders'>;
+  /** The rule matches only origins that its CORS filter allows. Its responses name the origin as the client has sent it. */
+  readonly GrantsOrigin?: boolean;
 }
 
 /** The parts of the new location. Empty ones, and the query, stay those of the request. */

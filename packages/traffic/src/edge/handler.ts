@@ -9,6 +9,8 @@ import { type HeaderContext, headerLayer } from '../outbound/modify-headers.ts';
 import { redirectHandler } from '../outbound/redirect.ts';
 import { createRouter } from '../outbound/router.ts';
 import type { Upstreams } from '../outbound/upstreams.ts';
+import { grantOrigin } from './grant-origin.ts';
+import { hideReasons } from './hide-reasons.ts';
 import { edgeFilters, type EdgeSettings } from './request-filters.ts';
 
 export interface EdgeHandlerDeps extends EdgeSettings, HeaderContext {
@@ -33,7 +35,7 @@ export function createEdgeHandler(listener: EdgeListener, deps: EdgeHandlerDeps)
         if (IsMisdirected === true) return localReplyHandler(MISDIRECTED, deps);
         const routes = Rules.map((rule) => ({
           definition: { Match: { HTTP: rule.Match } },
-          handler: lazily(() => ruleHandler(rule, deps)),
+          handler: lazily(() => stack(rule.GrantsOrigin ? [grantOrigin] : [], ruleHandler(rule, deps))),
         }));
         return createRouter([...routes, { definition: {}, handler: notFound }], deps.warn);
       });
@@ -62,14 +64,16 @@ function ruleHandler({ Match, Backends, Redirect, Preflight }: EdgeRule, deps: E
 function backendHandler(match: RouteMatch, { Service, Filters, Mirrors = [] }: EdgeBackend, deps: EdgeHandlerDeps): HttpHandler {
   const { upstreams, clock, random } = deps;
   const id = edgeUpstreamId(Service);
+  // The rule's headers have matched already, and a copy, which has another host, might not match them again.
+  const { Header: _matched, ...rest } = match;
   const handlerOf = (service: string): HttpHandler =>
-    upstreams.rerouted(edgeUpstreamId(service), (chain) => chainBehind(match, Filters, chain));
+    upstreams.rerouted(edgeUpstreamId(service), (chain) => chainBehind(rest, Filters, chain));
   const copies = upstreams.get(id)?.copies;
   const mirrors = Mirrors.flatMap((mirror) => {
     const handler = handlerOf(mirror.Service);
     return copies === undefined ? [] : mirrorLayer({ percent: mirror.Percent, target: () => handler, copies }, clock, random);
   });
-  return deps.observe(id)(stack(mirrors, handlerOf(Service)));
+  return deps.observe(id)(stack([hideReasons, ...mirrors], handlerOf(Service)));
 }
 
 function localReplyHandler(reply: LocalReply, deps: EdgeHandlerDeps): HttpHandler {

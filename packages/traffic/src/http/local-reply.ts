@@ -1,4 +1,4 @@
-import { ACCESS_DENIED } from '@lictor/mesh/internal';
+import { ACCESS_DENIED, PUBLIC_REASON_HEADER, publicReasonOf, UNAVAILABLE_REASON } from '@lictor/mesh/internal';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
 import { getHeader, type HeaderList } from './headers.ts';
 
@@ -34,16 +34,20 @@ export function replyLocally(
 ): BodySink {
   request.notes.flags = flags;
   request.notes.reason = reason;
-  const text = status >= 500 && request.caller.isExternal === true ? 'the service is unavailable' : reason;
+  const { isExternal = false, peer } = request.caller;
+  const publicReason = status >= 500 ? UNAVAILABLE_REASON : publicReasonOf(reason);
+  const text = isExternal ? (publicReason ?? reason) : reason;
+  // A caller in the mesh may be a gateway, which must not pass the reason on.
+  const marks = peer === undefined || publicReason === undefined ? [] : [PUBLIC_REASON_HEADER, publicReason];
   if (getHeader(request.headers, 'content-type')?.startsWith('application/grpc') === true) {
     const outcome = ['grpc-status', String(GRPC_STATUSES[status] ?? GRPC_UNAVAILABLE), 'grpc-message', encodeURI(text.toWellFormed())];
-    response.head(200, ['content-type', 'application/grpc', ...outcome, ...headers], false);
+    response.head(200, ['content-type', 'application/grpc', ...outcome, ...headers, ...marks], false);
     return DISCARD;
   }
   const body = Buffer.from(`${text}\n`);
   const hasBody = request.method !== 'HEAD';
   const content = ['content-type', 'text/plain; charset=utf-8', 'x-content-type-options', 'nosniff', 'content-length', String(body.length)];
-  response.head(status, [...content, ...headers], hasBody);
+  response.head(status, [...content, ...headers, ...marks], hasBody);
   if (hasBody) {
     response.write(body);
     response.end();

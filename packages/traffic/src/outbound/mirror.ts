@@ -16,6 +16,9 @@ const MAX_COPIES = 128;
 const MAX_BACKLOG_BYTES = 1024 * 1024;
 const MAX_DURATION_MS = 15_000;
 
+/** The type of its notes marks a request as a copy. */
+class CopyNotes extends RequestNotes {}
+
 /** Sends copies of a share of the requests to another service, and discards the responses. A copy that falls behind is aborted. */
 export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, random: Random): HttpLayer {
   return (next) => (request, response) => {
@@ -29,11 +32,16 @@ export function mirrorLayer({ percent, target, copies }: Mirror, clock: Clock, r
   };
 }
 
-/** Copies a request for the mirror. As in Envoy, its host gets the suffix `-shadow`, by which a service can recognise a copy. */
+/** Gives a request a host. As in Envoy, the host of a copy gets the suffix `-shadow`, by which a service can recognise it. */
+export function setHost(request: HttpRequest, host: string): void {
+  request.authority = request.notes instanceof CopyNotes ? host.replace(/^[^:[]+/, '$&-shadow') : host;
+}
+
 function shadowOf(request: HttpRequest): HttpRequest {
-  const { method, target, headers, hasBody, upgrade, version, caller } = request;
-  const authority = request.authority.replace(/^[^:[]+/, '$&-shadow');
-  return { method, target, authority, headers: [...headers], hasBody, upgrade, version, caller, notes: new RequestNotes() };
+  const { method, target, authority, headers, hasBody, upgrade, version, caller } = request;
+  const copy = { method, target, authority, headers: [...headers], hasBody, upgrade, version, caller, notes: new CopyNotes() };
+  setHost(copy, authority);
+  return copy;
 }
 
 function tee(sink: BodySink, copy: MirroredRequest): BodySink {

@@ -79,7 +79,8 @@ function compileEdit(modifiers: HeaderModifiers, context: HeaderContext): Edit {
         : usable(key).map((name) => ({ name, replaces, value: compileValue(text, context) })),
     );
   const removed = (modifiers.Remove ?? []).flatMap(usable);
-  const additions = [...compile(modifiers.Set, true), ...compile(modifiers.Add, false)];
+  const cookies = (modifiers.MoreCookies ?? []).flatMap((cookie) => compile({ 'set-cookie': cookie }, false));
+  const additions = [...compile(modifiers.Set, true), ...compile(modifiers.Add, false), ...cookies];
   return (headers, source) => {
     for (const name of removed) removeHeader(headers, name);
     const values = additions.map(({ value }) => value(source));

@@ -5,6 +5,7 @@ import type { HttpHandler, HttpLayer, HttpRequest } from '../http/exchange.ts';
 import { setHeader } from '../http/headers.ts';
 import { replyLocally } from '../http/local-reply.ts';
 import { ORIGINAL_PATH, pathOf } from '../http/read-request.ts';
+import { setHost } from './mirror.ts';
 
 export interface Route {
   readonly definition: ServiceRoute;
@@ -59,7 +60,7 @@ export function hostRewriteLayer({ Destination }: ServiceRoute): HttpLayer | und
   const host = Destination?.HostRewrite;
   if (host === undefined) return undefined;
   return (next) => (request, response) => {
-    request.authority = host;
+    setHost(request, host);
     return next(request, response);
   };
 }

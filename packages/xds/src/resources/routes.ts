@@ -163,7 +163,11 @@ export function headerEdits({ RequestHeaders, ResponseHeaders }: ChainDestinatio
       return isUsable && mayChange(key) ? { header: { key, value }, append_action } : [];
     });
   const additions = (edits: HeaderModifiers | undefined) =>
-    edits && [...options(edits.Set, 'OVERWRITE_IF_EXISTS_OR_ADD'), ...options(edits.Add, 'APPEND_IF_EXISTS_OR_ADD')];
+    edits && [
+      ...options(edits.Set, 'OVERWRITE_IF_EXISTS_OR_ADD'),
+      ...options(edits.Add, 'APPEND_IF_EXISTS_OR_ADD'),
+      ...(edits.MoreCookies ?? []).flatMap((cookie) => options({ 'set-cookie': cookie }, 'APPEND_IF_EXISTS_OR_ADD')),
+    ];
   return {
     request_headers_to_add: additions(RequestHeaders),
     request_headers_to_remove: RequestHeaders?.Remove?.filter(mayChange),

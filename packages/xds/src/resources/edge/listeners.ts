@@ -13,6 +13,7 @@ import { connectionLimit, normalizeRequests } from '../inbound.ts';
 import { addListener, httpManager, maxHeadersKb, tcpProxy } from '../listeners.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { addCertificate, alpnOf, CLIENT_CERTIFICATES, DOWNSTREAM_TLS, TLS_INSPECTOR, tlsParameters } from '../tls.ts';
+import { RESPONSE_FILTER } from './response-filter.ts';
 import { addEdgeRoutes, findBackend } from './routes.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -89,7 +90,7 @@ function* httpFilter(
   const manager = normalizeRequests(set, {
     stat_prefix: `ingress_upstream_${certificate === undefined ? Port : name}`,
     rds: yield* addEdgeRoutes(set, name, listener, certificate),
-    http_filters: [FAULTS],
+    http_filters: [RESPONSE_FILTER, FAULTS],
     use_remote_address: !set.config.flag('trust_forwarded_headers'),
     preserve_external_request_id: true,
     max_request_headers_kb: MaxRequestHeadersKB ?? maxHeadersKb(set.config) ?? EDGE_LIMITS.headersKB,

@@ -7,6 +7,7 @@ import { faultFilters } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { chainRoutes, directResponse, fractionOf, headerEdits, mirrorPolicies, redirectRoutes, type RouteAction } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
+import { grantingOrigin } from './response-filter.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** The status 421 makes a client that has reused another host's connection open a new one (RFC 9110 section 15.5.20). */
@@ -29,11 +30,16 @@ export function* addEdgeRoutes(
   return addRoutes(set, name, { virtual_hosts, ignore_port_in_host_matching: IgnoresHostPort });
 }
 
+function ruleRoutes(set: ResourceSet, rule: EdgeRule): readonly Route[] {
+  const routes = actionRoutes(set, rule);
+  return rule.GrantsOrigin === true ? routes.map(grantingOrigin) : routes;
+}
+
 /**
  * Weighted clusters could not give each backend its own router, rewrite and retries. Envoy compares all fractions of one request with the same
  * random number, so each backend's routes get the sum of the weights up to its own.
  */
-function ruleRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }: EdgeRule): readonly Route[] {
+function actionRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }: EdgeRule): readonly Route[] {
   if (Preflight !== undefined) return [{ ...directResponse(Match, 200), ...headerEdits(Preflight, set.warn) }];
   if (Redirect !== undefined) return redirectRoutes(Match, Redirect, set.warn);
   if (Backends.length === 0) return [directResponse(Match, 500)];

@@ -37,6 +37,52 @@
             resource_api_version: V3
           route_config_name: "$PORT2"
         http_filters:
+        - name: envoy.filters.http.lua
+          typed_config:
+            default_source_code:
+              inline_string: |-
+                local reasons = { ["RBAC: access denied: "] = "RBAC: access denied", ["local_rate_limited: "] = "local_rate_limited", ["local application: "] = "the service is unavailable", ["connect E"] = "the service is unavailable", ["getaddrinfo E"] = "the service is unavailable", ["the TLS files of "] = "the service is unavailable", ["no healthy upstream: "] = "the service is unavailable", ["upstream connect error"] = "the service is unavailable", ["upstream overflow: "] = "the service is unavailable" }
+
+                local function public_reason_of(reason)
+                  for prefix, text in pairs(reasons) do
+                    if reason:sub(1, #prefix) == prefix then return text end
+                  end
+                end
+
+                local function hide_reason(response)
+                  local headers = response:headers()
+                  local text, message = headers:get("x-lictor-public-reason"), headers:get("grpc-message")
+                  headers:remove("x-lictor-public-reason")
+                  if message then headers:replace("grpc-message", text or public_reason_of((message:gsub("%%20", " "))) or message) end
+                  if tonumber(headers:get(":status")) < 400 or not (headers:get("content-type") or ""):find("^text/plain") then return end
+                  local length = tonumber(headers:get("content-length") or "")
+                  local body = length and length <= 16384 and response:body()
+                  text = body and (text or public_reason_of(body:getBytes(0, body:length())))
+                  if text then response:headers():replace("content-length", body:setBytes(text .. "\n")) end
+                end
+
+                local function grant_origin(headers, origin)
+                  headers:replace("access-control-allow-origin", origin)
+                  if headers:get("access-control-expose-headers") ~= "*" or headers:get("access-control-allow-credentials") ~= "true" then return end
+                  local names = {}
+                  for name in pairs(headers) do
+                    if name ~= ":status" then table.insert(names, name) end
+                  end
+                  headers:replace("access-control-expose-headers", table.concat(names, ", "))
+                end
+
+                function envoy_on_request(request)
+                  if request:metadata():get("grants_origin") then
+                    request:streamInfo():dynamicMetadata():set("lictor.cors", "origin", request:headers():get("origin"))
+                  end
+                end
+
+                function envoy_on_response(response)
+                  hide_reason(response)
+                  local cors = response:streamInfo():dynamicMetadata():get("lictor.cors")
+                  if cors then grant_origin(response:headers(), cors.origin) end
+                end
+            "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
         - name: envoy.filters.http.fault
           typed_config:
             "@type": type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault
