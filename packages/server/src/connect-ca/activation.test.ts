@@ -1,4 +1,5 @@
 import { colonHex, parseCertificate } from '@lictor/pki/internal';
+import { hasOpenssl, openssl } from '@lictor/pki/testing';
 import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_SET_CONFIG, CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';
@@ -36,6 +37,29 @@ describe('a rotation of the root', () => {
       true,
       true,
     ]);
+  });
+
+  it.runIf(hasOpenssl).each([
+    ['RSA key of 1024 bits', 'rsa:1024', 'keyCertSign', 0],
+    ['lacks the key usage keyCertSign', 'rsa:2048', 'digitalSignature', 0],
+    ['certificate expired', 'rsa:2048', 'keyCertSign', 31 * DAY_MS],
+    ['is not valid before', 'rsa:2048', 'keyCertSign', -DAY_MS],
+  ])('keeps the active root when the new one is unusable: %s', async (problem, key, usage, ageMs) => {
+    const pems = openssl(`req -x509 -newkey ${key} -nodes -keyout - -days 30 -subj /CN=root -addext keyUsage=${usage}`.split(' '));
+    const [PrivateKey, RootCert = ''] = pems.split(/(?=-----BEGIN)/);
+    await mesh.harness.clock.advance(parseCertificate(RootCert).notBeforeMs + ageMs - mesh.harness.clock.now());
+    await mesh.ca.start();
+    const old = mesh.harness.activeRoot();
+    await expect(mesh.ca.configure(caRequest({ PrivateKey, RootCert }))).rejects.toThrow(problem);
+    expect([mesh.isTrusted(await mesh.leafFor('web'), old.RootCert), mesh.providerRecords()]).toEqual([true, 1]);
+  });
+
+  it('stores a change of ForceWithoutCrossSigning alone', async () => {
+    await mesh.ca.start();
+    for (const ForceWithoutCrossSigning of [false, true, false]) {
+      await mesh.ca.configure({ ...caRequest({}), ForceWithoutCrossSigning });
+      expect(readCaConfig(mesh.harness.reader())).toMatchObject({ ForceWithoutCrossSigning });
+    }
   });
 
   it('deletes the old private key', async () => {

@@ -1,4 +1,4 @@
-import { type CommonCaConfig, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
+import { type CommonCaConfig, findSignerProblem, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
 import { type CaRoot, LictorError, rejected } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import {
@@ -63,6 +63,7 @@ export async function activateCa(candidate: CandidateCa, options: ActivationOpti
   const activeRow = readActiveRoot(reader);
   const fresh = createCaRoot(rootPem, config.Provider, config.ClusterID);
   const isRotated = activeRow?.ID !== fresh.ID;
+  if (isRotated) refuseUnusableRoot(rootPem, deps.clock.now());
   const crossSigned = activeRow !== undefined && isRotated ? await crossSign(rootPem, activeRow, options, deps) : [];
   const root = withSigningCert(isRotated ? withCrossSigned(fresh, crossSigned) : activeRow, signingPem);
   const ca = { provider, root, common, trustDomain };
@@ -73,6 +74,12 @@ export async function activateCa(candidate: CandidateCa, options: ActivationOpti
   const roots = rotateRoots(readCaRoots(reader), root, deps.clock.now());
   const body: SetRootsAndConfigBody = { config, configIndex, roots, rootsIndex: caRootsIndex(reader) };
   return { index: (await deps.propose(CA_SET_ROOTS_AND_CONFIG, body)).index, ca, isRotated };
+}
+
+/** Only a new root is checked, because the leader must be able to load an active one in order to replace it. */
+function refuseUnusableRoot(rootPem: string, nowMs: number): void {
+  const problem = findSignerProblem(rootPem, nowMs);
+  if (problem !== undefined) throw rejected(`the new root cannot sign certificates for the mesh: ${problem}`);
 }
 
 async function crossSign(

@@ -229,7 +229,10 @@ export class ConnectCa implements LeaderTask {
       ForceWithoutCrossSigning: request.ForceWithoutCrossSigning,
       ClusterID: stored.ClusterID,
     };
-    if (this.#active !== undefined && isSameProvider && sameValue(config.Config, stored.Config)) return reader.appliedIndex;
+    if (this.#active !== undefined && isSameProvider && sameValue(config.Config, stored.Config)) {
+      if (config.ForceWithoutCrossSigning !== stored.ForceWithoutCrossSigning) await this.#storeConfig(config);
+      return this.#deps.reader().appliedIndex;
+    }
     const candidate = await this.#candidate(config, leadership);
     const { index, isRotated } = await this.#switch(candidate, request.ForceWithoutCrossSigning, leadership);
     this.#deps.logger.info(isRotated ? 'CA rotated to new root under provider' : 'CA provider config updated', {
