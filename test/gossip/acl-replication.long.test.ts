@@ -83,6 +83,16 @@ describe('ACLs in a primary datacenter, one that replicates tokens, and one that
     expect(await everywhere(await createToken(replicating, { Local: true }))).toEqual(['403 403', '200 200', '403 403']);
   });
 
+  it('forward a call without its local token, and with its global one', async () => {
+    const readIn = async (from: ClusterServer, datacenter: string, Local: boolean): Promise<string> => {
+      const own = { 'X-Consul-Token': (await createToken(from, { Local })).SecretID };
+      return (await from.fetch(`/v1/operator/raft/configuration?dc=${datacenter}`, { headers: own })).text();
+    };
+    expect(await readIn(primary, 'dc2', true)).toContain('anonymous token');
+    expect(await readIn(replicating, 'dc1', true)).toContain('anonymous token');
+    expect(await readIn(replicating, 'dc1', false)).toContain('"Servers"');
+  });
+
   it('go by the stored copies, or by the down policy, without the primary', async () => {
     const token = await createToken(replicating);
     expect(await statuses(asking, token)).toBe('200 200');

@@ -1,6 +1,7 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { RequestLimits, ServerRpc } from '@lictor/protocol/internal';
 import type { ServerAclConfig } from '../acl/config.ts';
+import { withoutLocalToken } from '../acl/local-tokens.ts';
 import { withPrimaryTokenReads } from '../acl/token-reads.ts';
 import { createVerifiers } from '../auth-methods/verifiers.ts';
 import { DEFAULT_CONSENSUS_CONFIG, type RaftConsensusConfig } from '../consensus/config.ts';
@@ -109,7 +110,8 @@ export function createCalls(config: CallsConfig, deps: CallsDeps): Calls {
   const datacenters = new DatacenterCalls(retryLimits, {
     ...deps,
     directory: deps.datacenters,
-    call: (server, method, request, options) => toDatacenter(server.datacenter).call(server.address, method, request, options),
+    call: (server, method, request, options) =>
+      toDatacenter(server.datacenter).call(server.address, method, request, withoutLocalToken(options, deps.store.plainReader())),
   });
   const { autoConfigAuthorization: authorization } = config;
   // `acl.auth_method_allowed_hosts` restricts what the API can make a server call. This issuer is in the server's own files.
