@@ -1,6 +1,6 @@
 import { type Authorizer, permissionDenied, permissionDeniedById, requireAccess, unobserved } from '@lictor/mesh/internal';
-import type { RaftIndex } from '@lictor/protocol/internal';
-import { findNodeById } from '../fsm/catalog/nodes.ts';
+import { type HealthCheck, isSameName, type RaftIndex } from '@lictor/protocol/internal';
+import { findNodeById, SERF_HEALTH_CHECK_ID } from '../fsm/catalog/nodes.ts';
 import type { StateReader } from '../state/types.ts';
 
 /** What a read may use besides the state. It has no clock: an answer depends only on the state, the request and the caller. */
@@ -68,4 +68,9 @@ export function requireNodeWrite(authorizer: Authorizer, reader: StateReader, no
   requireAccess(authorizer, 'node', node.Node, 'write');
   const other = node.ID === '' ? undefined : findNodeById(reader, node.ID);
   if (other !== undefined) requireOwner(authorizer, 'node', other.Node, node.ID);
+}
+
+/** Whether writing a check requires node:write. The leader removes a node that has a `serfHealth` check and is no member of gossip. */
+export function concernsNode({ ServiceID, CheckID }: HealthCheck): boolean {
+  return ServiceID === '' || isSameName(CheckID, SERF_HEALTH_CHECK_ID);
 }

@@ -113,7 +113,8 @@ type CatalogVerb = Extract<TxnOperation, { readonly Node: { readonly Node: objec
 
 /** Converts an operation. An empty one is skipped, as in Consul. Unknown verbs are passed on, and the servers report them by operation. */
 function toOperation(operation: TxnBodyOperation, request: ApiRequest): TxnOperation[] {
-  const { KV, Node, Service, Check } = operation;
+  const { KV, Node, Service, Check, Session: session } = operation;
+  if (session) throw new LictorError('invalid-argument', 'Transactions have no session operations: use PUT /v1/session/destroy');
   if (KV !== undefined) {
     const { Key, Value, Flags, Session, Index } = KV;
     return [{ KV: { Verb: KV.Verb as KvVerb, Key, Value, Flags, Session, ModifyIndex: Index } }];

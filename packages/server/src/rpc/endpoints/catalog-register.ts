@@ -14,14 +14,14 @@ import {
   schema,
   type ServiceKind,
 } from '@lictor/protocol/internal';
-import { isName } from '../../fsm/catalog/guards.ts';
 import type { NodeFields } from '../../fsm/catalog/nodes.ts';
 import { NO_PROXY, type ServiceFields } from '../../fsm/catalog/rows.ts';
 import { CATALOG_REGISTER, type RegisterBody } from '../../fsm/commands/catalog.ts';
-import { requireNodeWrite, requireOwner } from '../../queries/acl.ts';
+import { concernsNode, requireNodeWrite, requireOwner } from '../../queries/acl.ts';
 import { checkKey, checksTable, CONSUL_SERVICE, nodeKey, nodesTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import type { WriteContext, WriteEndpoint } from '../types.ts';
-import { assertNode, assertService } from './shared/validate.ts';
+import { normaliseCheck, normaliseInstance } from './shared/normalise.ts';
+import { assertCheck, assertNode, assertService, refusePeers } from './shared/validate.ts';
 
 const optionalNodeFields = schema.optionalFields(nodeSchema);
 const optionalServiceFields = schema.optionalFields(nodeService);
@@ -36,7 +36,7 @@ export const register: WriteEndpoint<'Catalog.Register'> = async (request, conte
 
 /** Validates in Consul's order, so that a request with several errors gets the same message. */
 function toRegisterBody(request: RegisterRequest, datacenter: string): RegisterBody {
-  refusePeers(request);
+  refusePeers([request, request.Service, request.Check, ...request.Checks]);
   const isElsewhere = request.Datacenter !== '' && request.Datacenter !== datacenter;
   if (isElsewhere) throw new LictorError('no-path-to-datacenter', 'No path to datacenter');
   assertNode(request);
@@ -46,7 +46,7 @@ function toRegisterBody(request: RegisterRequest, datacenter: string): RegisterB
   const service = request.Service === undefined ? undefined : toNodeService(request.Service);
   if (service !== undefined) assertService(service);
   const checks = toHealthChecks(request);
-  assertNames(request.Node, service, checks);
+  checks.forEach(assertCheck);
   const node: NodeFields = {
     ID: request.ID,
     Node: request.Node,
@@ -63,26 +63,6 @@ function toRegisterBody(request: RegisterRequest, datacenter: string): RegisterB
 function toServiceFields(service: NodeService): ServiceFields {
   const { Proxy: proxy, CreateIndex: _created, ModifyIndex: _modified, ...fields } = service;
   return service.Kind === '' && sameValue(proxy, NO_PROXY) ? fields : { ...fields, Proxy: proxy };
-}
-
-function refusePeers(request: RegisterRequest): void {
-  const parts = [request, request.Service, request.Check, ...request.Checks];
-  if (parts.some((part) => part !== undefined && part.PeerName !== '')) {
-    throw rejected('cannot register requests with PeerName in them');
-  }
-}
-
-/** Rejects names with control characters, because composite keys use one as separator. Consul accepts them. */
-function assertNames(node: string, service: NodeService | undefined, checks: readonly HealthCheck[]): void {
-  const names = [
-    node,
-    service?.ID ?? '',
-    service?.Service ?? '',
-    ...checks.flatMap((check) => [check.Node, check.CheckID, check.ServiceID]),
-  ];
-  const bad = names.find((name) => !isName(name));
-  if (bad !== undefined)
-    throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(bad)}: control characters are not allowed`);
 }
 
 /**
@@ -143,8 +123,8 @@ function authorizeCheck(check: HealthCheck, body: RegisterBody, context: WriteCo
   if (check.Node.toLowerCase() !== node.toLowerCase()) {
     throw rejected(`Node '${check.Node}' for check '${check.CheckID}' doesn't match register request node '${node}'`);
   }
-  if (check.ServiceID === '') return requireAccess(context.authorizer, 'node', node, 'write');
-  if (body.service?.ID === check.ServiceID) return;
+  if (concernsNode(check)) requireAccess(context.authorizer, 'node', node, 'write');
+  if (check.ServiceID === '' || body.service?.ID === check.ServiceID) return;
   const other = context.reader().get(servicesTable, serviceKey(node, check.ServiceID));
   if (other === undefined) {
     throw rejected(`Unknown service ID '${check.ServiceID}' for check ID '${check.CheckID}'`);
@@ -154,16 +134,15 @@ function authorizeCheck(check: HealthCheck, body: RegisterBody, context: WriteCo
 
 /** Converts a registration's `Service` to a complete service instance. */
 export function toNodeService(service: RegisterService): NodeService {
-  return {
+  return normaliseInstance({
     Kind: service.Kind as ServiceKind,
-    ID: service.ID === '' ? service.Service : service.ID,
+    ID: service.ID,
     Service: service.Service,
     Tags: service.Tags,
     Address: service.Address,
     TaggedAddresses: service.TaggedAddresses,
     Meta: service.Meta,
-    // Clients that do not know named ports see the default port.
-    Port: service.Port === 0 ? (service.Ports.find((port) => port.Default)?.Port ?? 0) : service.Port,
+    Port: service.Port,
     SocketPath: service.SocketPath,
     Weights: service.Weights ?? { Passing: 1, Warning: 1 },
     EnableTagOverride: service.EnableTagOverride,
@@ -173,7 +152,7 @@ export function toNodeService(service: RegisterService): NodeService {
     CreateIndex: service.CreateIndex,
     ModifyIndex: service.ModifyIndex,
     ...optionalServiceFields(service),
-  };
+  });
 }
 
 /** Collects `Checks` and `Check`. The single one comes last, as in Consul. */
@@ -183,10 +162,9 @@ export function toHealthChecks(request: RegisterRequest): readonly HealthCheck[]
 }
 
 function toHealthCheck(node: string, check: RegisterCheck): HealthCheck {
-  const definition = setFieldsOf(check.Definition);
-  return {
+  return normaliseCheck({
     Node: check.Node === '' ? node : check.Node,
-    CheckID: check.CheckID === '' ? check.Name : check.CheckID,
+    CheckID: check.CheckID,
     Name: check.Name,
     // Consul accepts any status and lists the check under it.
     Status: check.Status as HealthCheck['Status'],
@@ -195,15 +173,15 @@ function toHealthCheck(node: string, check: RegisterCheck): HealthCheck {
     ServiceID: check.ServiceID,
     ServiceName: check.ServiceName,
     ServiceTags: check.ServiceTags,
-    Type: check.Type === '' ? checkType(definition) : check.Type,
+    Type: check.Type,
     Interval: check.Interval,
     Timeout: check.Timeout,
     ExposedPort: check.ExposedPort,
-    Definition: definition,
+    Definition: setFieldsOf(check.Definition),
     PeerName: '',
     CreateIndex: check.CreateIndex,
     ModifyIndex: check.ModifyIndex,
-  };
+  });
 }
 
 /** Fields that a catalog check has outside of its definition, and the token, which is a secret of the agent. */
@@ -222,21 +200,4 @@ function setFieldsOf(definition: RegisterCheck['Definition']): HealthCheck['Defi
 function isZero(value: unknown): boolean {
   if (value === '' || value === 0 || value === false || value === undefined || value === null) return true;
   return typeof value === 'object' && Object.keys(value).length === 0;
-}
-
-/** Derives the check's type from its definition, for registrations without a type. */
-function checkType(definition: HealthCheck['Definition']): string {
-  const repeats = (definition.Interval ?? 0) > 0;
-  if (repeats && definition.GRPC !== undefined) return 'grpc';
-  if (repeats && definition.HTTP !== undefined) return 'http';
-  if ((definition.TTL ?? 0) > 0) return 'ttl';
-  if (repeats && definition.TCP !== undefined) return 'tcp';
-  if (repeats && definition.UDP !== undefined) return 'udp';
-  if (definition.AliasNode !== undefined || definition.AliasService !== undefined) return 'alias';
-  const hasArgs = (definition.ScriptArgs?.length ?? 0) > 0;
-  if (repeats && hasArgs && definition.DockerContainerID !== undefined) return 'docker';
-  if (repeats && hasArgs) return 'script';
-  if (repeats && definition.H2PING !== undefined) return 'h2ping';
-  if (repeats && definition.OSService !== undefined) return 'os_service';
-  return '';
 }

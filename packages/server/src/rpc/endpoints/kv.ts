@@ -5,6 +5,7 @@ import { keyFilter } from '../../queries/acl.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoints, WriteEndpoints } from '../types.ts';
+import { withNormalisedSession } from './shared/normalise.ts';
 import { applyFailure } from './shared/wrappers.ts';
 
 /** @param hasListPolicy whether listing needs `list` on the prefix (`acl.enable_key_list_policy`) */
@@ -28,7 +29,7 @@ export const kvWrites = {
   'KVS.Apply': async (request, context) => {
     const startMs = context.clock.monotonic();
     try {
-      const { index, result } = await context.propose<boolean>(KV_APPLY, request);
+      const { index, result } = await context.propose<boolean>(KV_APPLY, { ...request, entry: withNormalisedSession(request.entry) });
       return { index, value: result };
     } catch (thrown) {
       return applyFailure('raft apply failed')(thrown);

@@ -20,6 +20,7 @@ import { aclName, hiddenQuery, isVisible, queryNotFound, redact } from '../../qu
 import { preparedQueriesTable, preparedQueryKey } from '../../state/tables/prepared-queries.ts';
 import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { validateQuery } from './prepared-query-validate.ts';
+import { withNormalisedSession } from './shared/normalise.ts';
 import { assertLookupId } from './shared/validate.ts';
 import { applyFailure, timed } from './shared/wrappers.ts';
 
@@ -101,7 +102,7 @@ function findExisting(context: WriteContext, id: string): PreparedQuery {
 }
 
 function fieldsOf({ CreateIndex: _created, ModifyIndex: _modified, ...fields }: PreparedQueryDefinition, id: string): PreparedQueryFields {
-  return { ...fields, ID: id };
+  return { ...withNormalisedSession(fields), ID: id };
 }
 
 async function propose(context: WriteContext, body: SetPreparedQueryBody): Promise<number> {

@@ -14,6 +14,7 @@ import { isHidden, visible } from '../../queries/acl.ts';
 import { rowKey } from '../../state/tables/keys.ts';
 import { sessionsTable } from '../../state/tables/kv.ts';
 import type { ReadContext, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
+import { normaliseSessionId } from './shared/normalise.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
 /** The longest TTL that Consul accepts. */
@@ -24,7 +25,7 @@ const LOCK_DELAY_SECONDS_BELOW_MS = 1e-3;
 
 export const sessionReads = {
   'Session.Get': (reader, { id }, context) => {
-    const session = reader.get(sessionsTable, id);
+    const session = reader.get(sessionsTable, normaliseSessionId(id));
     return session === undefined ? null : (onlyReadable(context, [session])[0] ?? null);
   },
   'Session.List': (reader, _request, context) => onlyReadable(context, [...reader.scan(sessionsTable)]),
@@ -43,8 +44,8 @@ export interface SessionTimers {
 export function createSessionWrites(timers: SessionTimers, ttlMinMs: number) {
   return {
     'Session.Create': (request, context) => measure(context, 'session.apply', () => create(request, context, timers, ttlMinMs)),
-    'Session.Destroy': ({ id }, context) => measure(context, 'session.apply', () => destroy(id, context)),
-    'Session.Renew': ({ id }, context) => measure(context, 'session.renew', () => renew(id, context, timers)),
+    'Session.Destroy': ({ id }, context) => measure(context, 'session.apply', () => destroy(normaliseSessionId(id), context)),
+    'Session.Renew': ({ id }, context) => measure(context, 'session.renew', () => renew(normaliseSessionId(id), context, timers)),
   } satisfies WriteEndpoints;
 }
 

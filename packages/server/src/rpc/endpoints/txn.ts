@@ -10,16 +10,18 @@ import {
   type TxnResult,
 } from '@lictor/protocol/internal';
 import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
-import { keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
+import { concernsNode, keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
 import { checkKey, checksTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import type { StateReader, StateTxn } from '../../state/types.ts';
 import type { ReadEndpoints, WriteEndpoints } from '../types.ts';
-import { assertNode, assertService } from './shared/validate.ts';
+import { normaliseCheck, normaliseInstance, withNormalisedSession } from './shared/normalise.ts';
+import { assertCheck, assertNode, assertService, refusePeers } from './shared/validate.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
 
 export const txnReads = {
-  'Txn.Read': (reader, { operations }, context) => {
+  'Txn.Read': (reader, request, context) => {
+    const operations = request.operations.map(normalise);
     const refused = checkOperations(operations, context.authorizer, reader);
     if (refused.length > 0) return { Results: [], Errors: refused };
     if (operations.some(isWrite)) throw new LictorError('invalid-argument', 'a read transaction must not write');
@@ -36,15 +38,24 @@ export const txnWrites = {
       const reader = context.reader();
       // Results are filtered by the permissions that the operations were checked with: after the change the token may not exist any more.
       const { authorizer } = context;
-      const refused = checkOperations(request.operations, authorizer, reader);
+      const operations = request.operations.map(normalise);
+      const refused = checkOperations(operations, authorizer, reader);
       if (refused.length > 0) return { index: reader.appliedIndex, value: { Results: [], Errors: refused } };
       const { index, result } = await context
-        .propose<TxnReply>(TXN_APPLY, { operations: hideKeyExistence(request.operations, authorizer) })
+        .propose<TxnReply>(TXN_APPLY, { operations: hideKeyExistence(operations, authorizer) })
         .catch(applyFailure('raft apply failed'));
       const results = result.Results.filter((each) => mayRead(authorizer, each));
       return { index, value: { Results: results, Errors: result.Errors } };
     }),
 } satisfies WriteEndpoints;
+
+function normalise(operation: TxnOperation): TxnOperation {
+  if ('KV' in operation) return { ...operation, KV: withNormalisedSession(operation.KV) };
+  if ('Service' in operation)
+    return { ...operation, Service: { ...operation.Service, Service: normaliseInstance(operation.Service.Service) } };
+  if ('Check' in operation) return { ...operation, Check: { ...operation.Check, Check: normaliseCheck(operation.Check.Check) } };
+  return operation;
+}
 
 /** Checks verbs, arguments and permissions before anything is proposed; returns at most one error per operation. */
 function checkOperations(operations: readonly TxnOperation[], authorizer: Authorizer, reader: StateReader): TxnError[] {
@@ -85,6 +96,7 @@ function checkService({ Verb, Node, Service }: OperationOf<'Service'>, authorize
   if (!requireCatalogVerb('service', Verb)) return;
   // Removals must contain a valid service, too, as in Consul.
   assertService(Service);
+  refusePeers([Service]);
   requireAccess(authorizer, 'service', Service.Service, 'write');
   if (Service.Kind === 'connect-proxy') requireAccess(authorizer, 'service', Service.Proxy.DestinationServiceName, 'write');
   const existing = reader.peek(servicesTable, serviceKey(Node, Service.ID));
@@ -96,6 +108,9 @@ function checkService({ Verb, Node, Service }: OperationOf<'Service'>, authorize
  */
 function checkCheck({ Verb, Check }: OperationOf<'Check'>, authorizer: Authorizer, reader: StateReader): void {
   if (!requireCatalogVerb('check', Verb)) return;
+  assertCheck(Check);
+  refusePeers([Check]);
+  if (concernsNode(Check)) requireAccess(authorizer, 'node', Check.Node, 'write');
   const existing = reader.peek(checksTable, checkKey(Check.Node, Check.CheckID));
   for (const { ServiceID, ServiceName } of existing === undefined ? [Check] : [Check, existing]) {
     const service = ServiceID === '' ? undefined : reader.peek(servicesTable, serviceKey(Check.Node, ServiceID));

@@ -1,5 +1,6 @@
 import { findServiceProblems, isAnyAddress, joinProblems } from '@lictor/mesh/internal';
-import { LictorError, type NodeService, rejected } from '@lictor/protocol/internal';
+import { type HealthCheck, LictorError, type NodeService, rejected } from '@lictor/protocol/internal';
+import { isName } from '../../../fsm/catalog/guards.ts';
 
 /**
  * Validates a node for every kind of write, in Consul's order and with its messages.
@@ -9,6 +10,7 @@ export function assertNode(node: { readonly Node: string; readonly ID: string })
   if (node.Node === '') throw rejected('Must provide node');
   const problem = node.ID === '' ? undefined : uuidProblem(node.ID);
   if (problem !== undefined) throw rejected(`Bad node ID: ${problem}`);
+  assertNames(node.Node);
 }
 
 /**
@@ -25,6 +27,28 @@ export function assertService(service: NodeService): void {
     throw rejected('failed inserting service: failed inserting service: object missing primary index');
   }
   if (isAnyAddress(service.Address)) throw rejected('Invalid service address');
+  assertNames(service.ID, service.Service);
+}
+
+/**
+ * Validates a check for registrations and transactions. It needs an ID, because a removal without one removes the whole node.
+ * @throws LictorError
+ */
+export function assertCheck(check: HealthCheck): void {
+  if (check.CheckID === '') throw rejected('Must provide a CheckID or a Name for a check');
+  assertNames(check.Node, check.CheckID, check.ServiceID);
+}
+
+/** Only the stream of a peering writes the rows of a peer. @throws LictorError `rejected` */
+export function refusePeers(parts: readonly ({ readonly PeerName: string } | undefined)[]): void {
+  if (parts.some((part) => part?.PeerName)) throw rejected('cannot register requests with PeerName in them');
+}
+
+/** Rejects names with control characters, because composite keys use one as separator. Consul accepts them. */
+function assertNames(...names: readonly string[]): void {
+  const bad = names.find((name) => !isName(name));
+  if (bad !== undefined)
+    throw new LictorError('invalid-argument', `Invalid name ${JSON.stringify(bad)}: control characters are not allowed`);
 }
 
 const LENGTH = 36;
