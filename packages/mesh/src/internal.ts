@@ -25,7 +25,7 @@ export { type RateLimits, rateLimitsSchema } from './config-entry/kinds/rate-lim
 export type { RouteBackend } from './config-entry/kinds/route-backend.ts';
 export { isServerName } from './config-entry/kinds/tls-parameters.ts';
 export { upstreamKey } from './config-entry/kinds/upstream-config.ts';
-export { mergeServiceConfig } from './config-entry/merge.ts';
+export { allowsPermissive, mergeServiceConfig } from './config-entry/merge.ts';
 export * from './config-entry/parse.ts';
 export { type ResolveInput, resolveServiceConfig } from './config-entry/resolve.ts';
 export type { TypedConfigEntry } from './config-entry/typed-entry.ts';

@@ -96,6 +96,16 @@ describe('the first snapshot', () => {
     expect(Upstreams['service//db']).toMatchObject({ Endpoints: {}, Error: 'no-path-to-datacenter' });
   });
 
+  it('has the permissive mode of a registration only where config entries allow it', () => {
+    const proxy = { ...sidecar(), Proxy: { ...sidecar().Proxy, MutualTLSMode: 'permissive' } };
+    const states: readonly Entries[] = [
+      {},
+      { 'ConfigEntry.Get': () => ({ value: { AllowEnablingPermissiveMutualTLS: true } }) },
+      { 'ConfigEntry.ResolveServiceConfig': () => ({ value: { mutualTlsMode: 'permissive' } }) },
+    ];
+    expect(states.map((entries) => valueOf(build(proxy, entries)).Inbound.IsPermissive)).toEqual([false, true, true]);
+  });
+
   it('denies all calls when the token may not read the intentions', () => {
     const { Inbound } = valueOf(build(sidecar(), { 'Intention.Match': failure('permission-denied') }));
     expect(Inbound).toMatchObject({ Intentions: [], DefaultAllow: false });

@@ -1,5 +1,5 @@
 import { sameValue, type Steps } from '@lictor/base';
-import { mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
+import { allowsPermissive, mergeServiceConfig, representedBy } from '@lictor/mesh/internal';
 import {
   type DeniedSnapshot,
   type ExposePath,
@@ -66,8 +66,9 @@ export function* buildSnapshot(
   });
   const roleResult = readRole(own, merged.Proxy, reads);
   const { Config, MutualTLSMode } = merged.Proxy;
-  const inbound = reuse('inbound', [merged, config], () =>
-    readInbound(Service, ready(Config ?? {}), MutualTLSMode === 'permissive', silentReads),
+  const isPermissive = MutualTLSMode === 'permissive' && allowsPermissive(valueOr(mesh, null), valueOr(central, null)?.mutualTlsMode);
+  const inbound = reuse('inbound', [merged, config, isPermissive], () =>
+    readInbound(Service, ready(Config ?? {}), isPermissive, silentReads),
   );
 
   if (roots.state === 'pending' || central.state === 'pending' || roleResult.state === 'pending') return PENDING;

@@ -1,5 +1,6 @@
 import { isObject } from '@lictor/base';
 import {
+  type ConfigEntry,
   type ConnectProxyConfig,
   decode,
   type NodeService,
@@ -35,6 +36,11 @@ export function mergeServiceConfig(service: NodeService, resolved: ResolvedServi
     Upstreams: mergeUpstreams(own.Upstreams, resolved, mode === 'transparent'),
   };
   return { ...service, Proxy: merged };
+}
+
+/** Whether a registration may have permissive mutual TLS: the mesh entry allows that, or the service's config entries have that mode. */
+export function allowsPermissive(mesh: ConfigEntry | null | undefined, centralMode: unknown): boolean {
+  return mesh?.AllowEnablingPermissiveMutualTLS === true || centralMode === 'permissive';
 }
 
 function mergeAccessLogs(

@@ -42,6 +42,7 @@ const WELL: Facts = {
   stoppedProxies: NONE,
   deniedUpstreams: NONE,
   unusedEntries: NONE,
+  invalidRows: NONE,
   schedule: { value: { last: null, failures: 0, error: '' } },
 };
 
@@ -57,7 +58,7 @@ describe('diagnose', () => {
     expect(findingsOf('sync', surveyOf(answer('s1'), answer('c1', { refusedWrites: 2 })))).toEqual(['warning c1']);
   });
 
-  it.each(['servers', 'members', 'survey', 'authorities', 'stoppedProxies', 'deniedUpstreams', 'unusedEntries', 'schedule'])(
+  it.each(['servers', 'members', 'survey', 'authorities', 'stoppedProxies', 'deniedUpstreams', 'unusedEntries', 'invalidRows', 'schedule'])(
     'does not pass without %s',
     (fact) => {
       const scheduled = { ...surveyOf(answer('s1', { snapshotIntervalMs: 1000 })), [fact]: { missing: 'denied' } };

@@ -6,6 +6,7 @@ import type {
   CertificateLife,
   DeniedUpstream,
   Excerpt,
+  InvalidRow,
   MemberStatus,
   ScheduleStatus,
   StoppedProxy,
@@ -50,6 +51,7 @@ export interface Facts {
   readonly stoppedProxies: Fact<Excerpt<StoppedProxy>>;
   readonly deniedUpstreams: Fact<Excerpt<DeniedUpstream>>;
   readonly unusedEntries: Fact<Excerpt<UnusedEntry>>;
+  readonly invalidRows: Fact<Excerpt<InvalidRow>>;
   readonly schedule: Fact<ScheduleStatus>;
 }
 

@@ -43,6 +43,14 @@ export interface UnusedEntry {
   readonly lacks: 'service' | 'gateway' | 'parent' | 'reference';
 }
 
+/** Stored data that the servers would refuse or ignore in a new write. */
+export interface InvalidRow {
+  /** `entries` are the config entries around a service, `node` is a node's catalog, and `permissive` is the registration of a proxy. */
+  readonly kind: 'entries' | 'node' | 'permissive';
+  readonly subject: string;
+  readonly problem: string;
+}
+
 const diskUsage = object({ freeBytes: integer(0), totalBytes: integer(0), freeInodes: integer(0), totalInodes: integer(0) });
 /** The space that a process without privileges can use. File systems without a fixed number of inodes have 0 of them. */
 export type DiskUsage = Immutable<Infer<typeof diskUsage>>;

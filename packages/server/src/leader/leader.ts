@@ -139,7 +139,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     );
   const configReplication =
     configEntrySource === '' ? undefined : createConfigReplication(configEntrySource, { ...deps, ...taskDeps, datacenter });
-  const bootstrapDeps = { ...taskDeps, isReplicating: configReplication !== undefined };
+  const bootstrapDeps = { ...taskDeps, datacenter: config.datacenter, isReplicating: configReplication !== undefined };
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,

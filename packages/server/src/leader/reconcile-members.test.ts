@@ -299,6 +299,7 @@ describe('the entries of config_entries.bootstrap', () => {
   const entry = { kind: 'service-defaults', name: 'web', protocol: 'http' };
   const bootstrap = (...entries: Readonly<Record<string, unknown>>[]): Promise<void> =>
     bootstrapConfigEntries(entries, {
+      datacenter: 'dc1',
       logger: new MemoryLogger(),
       reader: () => server.reader(),
       propose: async (type, body) => server.apply(type, body),

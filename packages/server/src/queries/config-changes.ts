@@ -1,19 +1,12 @@
-import { ChainError, compileChain, type ConfigEntryLookup } from '@lictor/mesh/internal';
+import type { ConfigEntryLookup } from '@lictor/mesh/internal';
 import { type ConfigEntry, type ConfigEntryKind, foldName } from '@lictor/protocol/internal';
 import { chainsOfAll, protocolProblem } from '../fsm/config-entries/graph.ts';
-import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';
+import { chainOrProblem, type EntryChange, EntryRules, lookUpAfter, servicesBehindTcp } from './entry-rules.ts';
 
-/** The write of a config entry, or its removal when `next` is undefined. */
-export interface EntryChange {
-  readonly kind: ConfigEntryKind;
-  readonly name: string;
-  readonly next: ConfigEntry | undefined;
-}
-
-export interface ChainConflict {
-  /** Why a chain does not compile, in Consul's words. */
+export interface EntryConflict {
+  /** The rule that the change breaks, in Consul's words. */
   readonly problem: string;
   /**
    * The stored entries that conflict with the change, in an order in which they can be deleted. Empty when the changed entries are at fault
@@ -36,31 +29,50 @@ const CHAIN_KINDS: readonly ConfigEntryKind[] = [
 ];
 
 /**
- * Compiles every chain that the changes affect, as it would be after all of them. A chain that does not compile now is left out, because
- * earlier versions have accepted some, and they have to be repaired step by step.
+ * Checks changes against the other entries, as they would be after all of them. A problem that exists already is left out, because earlier
+ * versions have accepted some, and they have to be repaired step by step.
  */
-export function findChainConflict(reader: StateReader, changes: readonly EntryChange[], datacenter: string): ChainConflict | undefined {
-  const changed = new Map(changes.map(({ kind, name, next }) => [configEntryName(kind, name), next]));
-  const before: ConfigEntryLookup = (kind, name) => readConfigEntry(reader, kind, name);
-  const after: ConfigEntryLookup = (kind, name) =>
-    changed.has(configEntryName(kind, name)) ? changed.get(configEntryName(kind, name)) : before(kind, name);
+export function findEntryConflict(
+  reader: StateReader,
+  changes: readonly EntryChange[],
+  datacenter: string,
+  mayExport = true,
+): EntryConflict | undefined {
+  const conflict = findChainConflict(reader, changes, datacenter);
+  if (conflict !== undefined) return conflict;
+  const [before, after] = [new EntryRules(reader, datacenter), new EntryRules(reader, datacenter, changes)];
+  for (const service of new Set([...servicesAround(reader, changes), ...changes.flatMap((change) => servicesNamedBy(change, reader))])) {
+    const problem =
+      after.problemsOf(service).find((each) => !before.problemsOf(service).includes(each)) ??
+      after.findNewTarget(service, before, mayExport);
+    if (problem !== undefined) return { problem, blockers: [] };
+  }
+  return undefined;
+}
+
+/** Returns the services that a change concerns although it leaves their chains as they are. */
+function servicesNamedBy({ kind, name, next }: EntryChange, reader: StateReader): readonly string[] {
+  if (kind === 'exported-services' || kind === 'jwt-provider') return allServices(reader);
+  return kind === 'service-intentions' ? [name] : servicesBehindTcp(next);
+}
+
+/** Finds only chains that would not compile. Replication checks no more, because the primary datacenter may run an earlier version. */
+export function findChainConflict(reader: StateReader, changes: readonly EntryChange[], datacenter: string): EntryConflict | undefined {
+  const [before, after] = [lookUpAfter(reader, []), lookUpAfter(reader, changes)];
+  const changed = new Set(changes.map(({ kind, name }) => configEntryName(kind, name)));
   const broken = servicesAround(reader, changes).filter(
-    (service) => problemOf(service, after, datacenter) !== undefined && problemOf(service, before, datacenter) === undefined,
+    (service) => chainProblemOf(service, after, datacenter) !== undefined && chainProblemOf(service, before, datacenter) === undefined,
   );
   const [first] = broken;
   if (first === undefined) return undefined;
   const incompatible = findIncompatible(inDependencyOrder(broken, after), after, datacenter);
   const isOwnFault = incompatible.some(({ Kind, Name }) => changed.has(configEntryName(Kind, Name)));
-  return { problem: problemOf(first, after, datacenter) ?? '', blockers: isOwnFault ? [] : incompatible.toReversed() };
+  return { problem: chainProblemOf(first, after, datacenter) ?? '', blockers: isOwnFault ? [] : incompatible.toReversed() };
 }
 
-function problemOf(service: string, lookUp: ConfigEntryLookup, datacenter: string): string | undefined {
-  try {
-    compileChain({ service, datacenter, trustDomain: '', lookUp });
-  } catch (error) {
-    if (error instanceof ChainError) return error.message;
-    throw error;
-  }
+export function chainProblemOf(service: string, lookUp: ConfigEntryLookup, datacenter: string): string | undefined {
+  const chain = chainOrProblem(service, lookUp, datacenter);
+  if (typeof chain === 'string') return chain;
   const intentions = lookUp('service-intentions', service);
   return intentions && protocolProblem(lookUp, intentions);
 }
@@ -77,7 +89,8 @@ function servicesAround(reader: StateReader, changes: readonly EntryChange[]): r
   return [...services.values()];
 }
 
-function allServices(reader: StateReader): readonly string[] {
+/** The services that have intentions, or an entry of a discovery chain. */
+export function allServices(reader: StateReader): readonly string[] {
   return [
     ...chainsOfAll(reader),
     ...Array.from(reader.scan(configEntriesTable, configEntryKindPrefix('service-intentions')), ({ Name }) => Name),
@@ -108,7 +121,7 @@ function findIncompatible(entries: readonly ConfigEntry[], lookUp: ConfigEntryLo
   };
   for (const entry of entries) {
     absent.delete(entry);
-    if (problemOf(entry.Name, present, datacenter) !== undefined) absent.add(entry);
+    if (chainProblemOf(entry.Name, present, datacenter) !== undefined) absent.add(entry);
   }
   return entries.filter((entry) => absent.has(entry));
 }

@@ -1,11 +1,12 @@
 import type { Steps } from '@lictor/base';
-import { compileChain, type Decision, evaluateIntention, type Verdict } from '@lictor/mesh/internal';
+import { type Decision, evaluateIntention, type Verdict } from '@lictor/mesh/internal';
 import { foldName, type Intention, WILDCARD } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { type ServiceRow, servicesTable } from '../state/tables/catalog.ts';
 import { gatewayServicesOf, isGateway } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';
 import { auditScopeOf } from './audit-mode.ts';
+import { chainOrProblem } from './entry-rules.ts';
 import { findServicesBehind } from './summaries/gateways.ts';
 
 export interface IntentionRules {
@@ -68,13 +69,9 @@ function gatewayUpstreams(reader: StateReader, { Kind, Service }: ServiceRow): r
 
 /** Intentions apply to the services at the ends of a discovery chain, and not to the name that the caller uses. */
 function findDestinations(reader: StateReader, service: string, datacenter: string): ReadonlySet<string> {
-  // The trust domain only goes into the TLS names of the targets.
-  const chain = compileChain({
-    service,
-    datacenter,
-    trustDomain: 'unused.consul',
-    lookUp: (kind, name) => readConfigEntry(reader, kind, name),
-  });
+  const chain = chainOrProblem(service, (kind, name) => readConfigEntry(reader, kind, name), datacenter);
+  // A stored chain that does not compile leads nowhere.
+  if (typeof chain === 'string') return new Set();
   const local = Object.values(chain.Targets).filter(
     ({ Peer, Datacenter, External }) => !Peer && Datacenter === datacenter && External !== true,
   );

@@ -6,6 +6,7 @@ import {
   type Excerpt,
   foldName,
   type Intention,
+  type InvalidRow,
   MAX_FINDINGS,
   type StoppedProxy,
   type UnusedEntry,
@@ -24,6 +25,7 @@ import {
 } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';
 import { type IntentionRules, visitDeclaredCalls } from './declared-upstreams.ts';
+import { visitInvalidRows } from './invalid-rows.ts';
 
 const MAX_OUTPUT_LENGTH = 200;
 
@@ -68,6 +70,12 @@ export function* findDeniedUpstreams(reader: StateReader, rules: IntentionRules)
 
 function allowsSomeRequests(rule: Intention | undefined, defaultVerdict: Verdict): boolean {
   return defaultVerdict === 'allow' || rule?.Action === 'allow' || (rule?.Permissions ?? []).some(({ Action }) => Action === 'allow');
+}
+
+export function* findInvalidRows(reader: StateReader, datacenter: string): Steps<Excerpt<InvalidRow>> {
+  const invalid = new ExcerptBuilder<InvalidRow>();
+  yield* visitInvalidRows(reader, datacenter, (row) => invalid.add(row));
+  return invalid.build();
 }
 
 /** The config entries that affect nothing in this datacenter. An entry whose use the state cannot rule out counts as used. */

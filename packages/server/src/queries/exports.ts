@@ -1,4 +1,4 @@
-import { type ExportedService, foldName, WILDCARD } from '@lictor/protocol/internal';
+import { type ConfigEntry, type ExportedService, foldName, WILDCARD } from '@lictor/protocol/internal';
 import { readConfigEntry } from '../fsm/config-entries/write.ts';
 import { CHAIN_KINDS, configEntriesTable, configEntryKindPrefix, objectsOf } from '../state/tables/config-entries.ts';
 import { rowKey } from '../state/tables/keys.ts';
@@ -43,8 +43,13 @@ export function findConsumers(reader: StateReader, service: string): readonly st
   return [...new Set(rules.flatMap(({ name, peers }) => (name === WILDCARD || names.has(foldName(name)) ? peers : [])))].sort();
 }
 
-function readRules(reader: StateReader): readonly { readonly name: string; readonly peers: readonly string[] }[] {
-  return objectsOf(readConfigEntry(reader, 'exported-services', 'default')?.Services).flatMap(({ Name, Consumers }) => {
+function readRules(reader: StateReader): ReturnType<typeof exportRulesOf> {
+  return exportRulesOf(readConfigEntry(reader, 'exported-services', 'default'));
+}
+
+/** The names that an `exported-services` entry exports to peers. One may be the wildcard. */
+export function exportRulesOf(entry: ConfigEntry | undefined): readonly { readonly name: string; readonly peers: readonly string[] }[] {
+  return objectsOf(entry?.Services).flatMap(({ Name, Consumers }) => {
     const peers = objectsOf(Consumers).flatMap(({ Peer }) => (typeof Peer === 'string' && Peer !== '' ? rowKey(Peer) : []));
     return peers.length === 0 ? [] : { name: String(Name), peers };
   });

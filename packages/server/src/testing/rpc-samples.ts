@@ -66,6 +66,7 @@ export function samplesFor(ids: GuardedIds, csr: string): Samples {
     'Internal.NodeDump': { request: { filter: '', peer: '' }, needs: INSTANCES },
     'Doctor.StoppedProxies': { request: {}, needs: INSTANCES, isNameless: true },
     'Doctor.DeniedUpstreams': { request: {}, needs: ['service:read', 'intention:read'], isNameless: true },
+    'Doctor.InvalidRows': { request: {}, needs: ['node:read', 'service:read', 'intention:read', 'mesh:read'], isNameless: true },
     'Doctor.UnusedEntries': { request: {}, needs: ['service:read', 'intention:read', 'mesh:read'] },
     'Doctor.SnapshotSchedule': { request: {}, needs: ['operator:read'], isNameless: true },
     'Internal.NodeInfo': { request: { node: CANARY, peer: '' }, needs: INSTANCES },

@@ -134,6 +134,7 @@ async function diagnoseOlderAgent(client: LictorClient): Promise<DoctorReport> {
     stoppedProxies: UNAVAILABLE,
     deniedUpstreams: UNAVAILABLE,
     unusedEntries: UNAVAILABLE,
+    invalidRows: UNAVAILABLE,
     schedule: UNAVAILABLE,
   });
 }

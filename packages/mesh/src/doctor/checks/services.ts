@@ -1,4 +1,4 @@
-import type { UnusedEntry } from '@lictor/protocol/internal';
+import type { InvalidRow, UnusedEntry } from '@lictor/protocol/internal';
 import { type CheckRun, shellWord } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 
@@ -7,6 +7,13 @@ const PROBLEMS: Readonly<Record<UnusedEntry['lacks'], string>> = {
   gateway: 'No gateway of this kind and name is registered in this datacenter.',
   parent: 'None of the API gateways in its `Parents` has an entry.',
   reference: 'No other entry refers to it.',
+};
+
+const REMEDIES: Readonly<Record<InvalidRow['kind'], string>> = {
+  entries: 'Correct the config entries of this service, or those that lead to it, with `lictor config write`.',
+  node: 'Remove the node with PUT /v1/catalog/deregister, which ends its sessions, and register it again.',
+  permissive:
+    'Set AllowEnablingPermissiveMutualTLS in the mesh entry, or remove the mode from the registration. Until then the proxy is strict.',
 };
 
 export function checkSidecars(facts: Facts, checkRun: CheckRun): string {
@@ -44,8 +51,10 @@ export function checkUpstreams(facts: Facts, checkRun: CheckRun): string {
   return 'intentions allow every upstream';
 }
 
-/** The findings are only information, because an entry may be written ahead of its service, or for another datacenter. */
+/** An unused entry is only information, because it may be written ahead of its service, or for another datacenter. */
 export function checkEntries(facts: Facts, checkRun: CheckRun): string {
+  for (const { kind, subject, problem } of checkRun.readExcerpt(facts.invalidRows))
+    checkRun.add('warning', subject, `The stored data is not valid: ${problem}.`, REMEDIES[kind]);
   for (const { kind, name, lacks } of checkRun.readExcerpt(facts.unusedEntries)) {
     const command = `lictor config delete -kind ${kind} -name ${shellWord(name)}`;
     checkRun.add(

@@ -5,6 +5,7 @@ import {
   type AutopilotState,
   type DeniedUpstream,
   type Excerpt,
+  type InvalidRow,
   type FiredEvent,
   firedEvent,
   KEYRING_OPERATIONS,
@@ -91,6 +92,7 @@ export interface OperatorContract {
   'Doctor.StoppedProxies': Read<object, Excerpt<StoppedProxy>>;
   'Doctor.DeniedUpstreams': Read<object, Excerpt<DeniedUpstream>>;
   'Doctor.UnusedEntries': Read<object, Excerpt<UnusedEntry>>;
+  'Doctor.InvalidRows': Read<object, Excerpt<InvalidRow>>;
   'Doctor.SnapshotSchedule': Read<object, ScheduleStatus>;
 }
 
@@ -130,6 +132,11 @@ export const OPERATOR_METHODS: MethodTable<OperatorContract> = {
   // These methods refuse a token that may read only a part, because a filtered answer would look like a healthy cluster.
   'Doctor.StoppedProxies': { ...READ, isRequest: nothing, acl: checked('node:read and service:read for all names') },
   'Doctor.DeniedUpstreams': { ...READ, isRequest: nothing, acl: checked('service:read and intention:read for all names') },
+  'Doctor.InvalidRows': {
+    ...READ,
+    isRequest: nothing,
+    acl: checked('mesh:read, and node:read, service:read and intention:read for all names'),
+  },
   'Doctor.UnusedEntries': { ...READ, isRequest: nothing, acl: checked('mesh:read, and service:read and intention:read for all names') },
   'Doctor.SnapshotSchedule': { ...READ, isRequest: nothing, acl: operatorRead },
 };

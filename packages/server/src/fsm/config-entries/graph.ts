@@ -132,7 +132,7 @@ function referenceProblem(provider: string, intentions: ConfigEntry): string | u
   return `cannot delete jwt provider config entry referenced by an intention. Provider name: ${provider}, intention name: ${intentions.Name}`;
 }
 
-function providersOf(intentions: ConfigEntry): string[] {
+export function providersOf(intentions: ConfigEntry): string[] {
   const requirements = [intentions.JWT, ...permissionsOf(intentions).map((permission) => permission.JWT)];
   const names = requirements.flatMap((jwt) => (isObject(jwt) ? objectsOf(jwt.Providers) : [])).map((provider) => String(provider.Name));
   return [...new Set(names)];
@@ -169,8 +169,8 @@ function isExported(exports: ReadonlySet<string>, service: string, keyOf: NameKe
  * Returns why a service cannot be exported to peers, with Consul's message. Peers reach only this datacenter, so its resolver must not lead
  * to another one.
  */
-function findExportProblem(lookUp: EntryLookup, service: string): string | undefined {
-  const resolver = lookUp('service-resolver', service);
+export function findExportProblem(lookUp: EntryLookup, service: string, resolverName = service): string | undefined {
+  const resolver = lookUp('service-resolver', resolverName);
   const contains = `peer exported service ${JSON.stringify(service)} contains`;
   if (isObject(resolver?.Redirect)) {
     if (isText(resolver.Redirect.Datacenter)) return `${contains} cross-datacenter resolver redirect`;

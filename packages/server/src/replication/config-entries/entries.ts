@@ -1,6 +1,6 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
 import type { ConfigEntry, ConfigEntryHash, ConfigEntryId, ConfigEntryKind } from '@lictor/protocol/internal';
-import type { EntryChange } from '../../queries/config-changes.ts';
+import type { EntryChange } from '../../queries/entry-rules.ts';
 import { configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
 import type { StateReader } from '../../state/types.ts';
 

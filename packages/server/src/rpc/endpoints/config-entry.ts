@@ -30,9 +30,10 @@ import { currentNameRule } from '../../fsm/config-entries/name-rule.ts';
 import { isSameEntry, readConfigEntry } from '../../fsm/config-entries/write.ts';
 import { hasFeature } from '../../fsm/features.ts';
 import { visible } from '../../queries/acl.ts';
-import { type EntryChange, findChainConflict } from '../../queries/config-changes.ts';
+import { findEntryConflict } from '../../queries/config-changes.ts';
 import { edgeEntriesOf } from '../../queries/edge-gateways.ts';
 import { requireFeaturesOf } from '../../queries/entry-features.ts';
+import type { EntryChange } from '../../queries/entry-rules.ts';
 import { findGatewayServices } from '../../queries/gateway-links.ts';
 import type { StateStore } from '../../state/store.ts';
 import { virtualIpKey, virtualIpsTable } from '../../state/tables/catalog.ts';
@@ -57,7 +58,7 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   // checked too.
   if (existing !== undefined) authorizeEntryWrite(context.authorizer, existing);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
-  if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
+  if (matchesCas(existing, request.cas)) refuseConflicts([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
   const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(request.cas === undefined ? {} : { cas: request.cas }) };
   const { index, result } = await context.propose<boolean>(CONFIG_ENTRY_APPLY, body);
   return { index, value: result };
@@ -71,7 +72,7 @@ const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => 
   const existing = readConfigEntry(reader, kind, request.name);
   if (existing === undefined) return { index: reader.appliedIndex, value: true };
   authorizeEntryWrite(context.authorizer, existing);
-  if (matchesCas(existing, request.cas)) refuseBrokenChains([{ kind, name: existing.Name, next: undefined }], context);
+  if (matchesCas(existing, request.cas)) refuseConflicts([{ kind, name: existing.Name, next: undefined }], context);
   const body: ConfigEntryDeleteBody = {
     ...currentNameRule(reader),
     kind,
@@ -131,13 +132,14 @@ export function authorizeEntryWrite(authorizer: Authorizer, { Kind, Name }: Pick
 }
 
 /**
- * Rejects changes after which a discovery chain would not compile.
+ * Rejects changes that conflict with other entries.
  * @throws LictorError with Consul's message, and a second line that lists the conflicting entries
  */
-function refuseBrokenChains(changes: readonly EntryChange[], context: WriteContext): void {
-  const conflict = findChainConflict(context.reader(), changes, context.datacenter);
-  if (conflict === undefined) return;
+export function refuseConflicts(changes: readonly EntryChange[], context: WriteContext): void {
   const rules = unobserved(context.authorizer);
+  const mayExport = isAuthorised(rules, configEntryAcl('exported-services', 'default').write);
+  const conflict = findEntryConflict(context.reader(), changes, context.datacenter, mayExport);
+  if (conflict === undefined) return;
   const names = conflict.blockers.map(
     ({ Kind, Name }) => `${Kind}/${isAuthorised(rules, configEntryAcl(Kind, Name).read) ? Name : '<hidden>'}`,
   );
@@ -219,7 +221,7 @@ export function createConfigEntryBatchWrites(store: StateStore) {
       const writes = value
         .filter(({ Action }) => Action !== 'none')
         .map(({ Before, After }) => ({ entry: After, cas: Before?.ModifyIndex ?? 0 }));
-      refuseBrokenChains(
+      refuseConflicts(
         writes.map(({ entry }) => ({ kind: entry.Kind, name: entry.Name, next: entry })),
         context,
       );

@@ -1,8 +1,12 @@
+import { parseConfigEntry } from '@lictor/mesh/internal';
 import { MAX_FINDINGS } from '@lictor/protocol/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ServerConfig } from '../../config.ts';
+import { CATALOG_REGISTER } from '../../fsm/commands/catalog.ts';
+import { CONFIG_ENTRY_APPLY } from '../../fsm/commands/config-entry.ts';
 import { registration } from '../../testing/endpoints.ts';
 import { createTestServer } from '../../testing/server.ts';
+import { toHealthChecks, toNodeService } from './catalog-register.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,6 +19,9 @@ async function start(config: Partial<ServerConfig> = {}) {
     server.port.call('Catalog.Register', registration({ Node: 'n1', Service, ...rest }));
   return {
     register,
+    /** Appends to the log without the leader's checks, as an earlier version would. */
+    propose: (type: string, body: object) => server.consensus.propose({ type, version: 1, timeMs: 0, body }),
+    invalid: async () => (await server.port.call('Doctor.InvalidRows', {})).value.items.map((each) => `${each.subject}: ${each.problem}`),
     sidecar: (name: string, Upstreams: readonly Fields[], Proxy: Fields = {}, rest: Fields = {}) => {
       const bound = Upstreams.map((upstream, at) => ({ LocalBindPort: 1000 + at, ...upstream }));
       const service = { Kind: 'connect-proxy', ID: `${name}-proxy`, Service: `${name}-proxy`, Port: 1 };
@@ -155,5 +162,48 @@ describe('Doctor.UnusedEntries', () => {
       'jwt-provider/spare reference',
       'tcp-route/stray parent',
     ]);
+  });
+});
+
+describe('Doctor.InvalidRows', () => {
+  const BROKEN_CHAIN = [
+    { Kind: 'service-defaults', Name: 'mail', ExternalSNI: 'mail.test' },
+    { Kind: 'service-resolver', Name: 'mail', Subsets: { one: { Filter: 'Service.Port == 1' } } },
+  ];
+  const DOOR = { Kind: 'ingress-gateway', Name: 'door', Listeners: [{ Port: 80, Services: [{ Name: 'shop' }] }] };
+
+  it('names the conflicting entries of an earlier version, which fail no other query and stay writable', async () => {
+    const { propose, invalid, write, sidecar, denied } = await start({ defaultIntentionPolicy: 'deny' });
+    for (const entry of [HTTP, ...BROKEN_CHAIN, { Kind: 'service-router', Name: 'shop' }, DOOR])
+      await propose(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry(entry) });
+    await sidecar('web', to('mail', 'api'));
+    await write({ ...DOOR, Meta: { owner: 'us' } });
+    expect(await denied()).toEqual(['web api']);
+    expect((await invalid()).sort()).toEqual([
+      expect.stringMatching(/^mail: .*external SNI/),
+      expect.stringMatching(/^shop: .*bypass its router/),
+    ]);
+  });
+
+  it('finds nothing after a bootstrap with conflicting entries, which writes the others', async () => {
+    const { invalid, unused } = await start({ bootstrapConfigEntries: [...BROKEN_CHAIN, DOOR] });
+    await expect.poll(unused).toEqual(['ingress-gateway/door gateway', 'service-defaults/mail service']);
+    expect(await invalid()).toEqual([]);
+  });
+
+  it('names rows without an ID, and a permissive registration until the mesh allows it', async () => {
+    const { propose, invalid, write, sidecar } = await start();
+    await sidecar('web', [], { MutualTLSMode: 'permissive' });
+    expect(await invalid()).toEqual(['n1/web-proxy: the mesh entry does not allow its permissive mutual TLS']);
+    await write({ Kind: 'mesh', AllowEnablingPermissiveMutualTLS: true });
+    const sent = registration({ Node: 'n1', Service: { Service: 'db' }, Check: { Notes: 'nameless' } });
+    const node = { ID: '', Node: 'n1', Address: '', Datacenter: 'dc1', TaggedAddresses: null, Meta: null };
+    await propose(CATALOG_REGISTER, {
+      node,
+      skipNodeUpdate: true,
+      service: { ...toNodeService(sent.Service!), ID: '' },
+      checks: toHealthChecks(sent),
+    });
+    expect(await invalid()).toEqual(['n1: an instance of db has no ID', 'n1: a check has no ID']);
   });
 });

@@ -1,7 +1,7 @@
 import { type AclResource, requireAccess, requireAccessBelow, type Verdict } from '@lictor/mesh/internal';
 import type { ScheduleStatus } from '@lictor/protocol/internal';
 import { readScheduleStatus } from '../../fsm/commands/system.ts';
-import { findDeniedUpstreams, findStoppedProxies, findUnusedEntries } from '../../queries/doctor.ts';
+import { findDeniedUpstreams, findInvalidRows, findStoppedProxies, findUnusedEntries } from '../../queries/doctor.ts';
 import { checksTable, servicesTable } from '../../state/tables/catalog.ts';
 import { configEntriesTable } from '../../state/tables/config-entries.ts';
 import type { SlicedReads } from '../sliced-reads.ts';
@@ -23,6 +23,11 @@ export function createDoctorReads(sliced: SlicedReads, defaultVerdict: Verdict):
       requireAllNames(context, 'service', 'intention');
       const { datacenter } = context;
       return findDeniedUpstreams(reader, { datacenter, defaultVerdict, intentionsTo: (name) => candidates(reader, 'destination', name) });
+    }),
+    'Doctor.InvalidRows': sliced.endpoint([servicesTable, checksTable, configEntriesTable], (reader, _request, context) => {
+      requireAllNames(context, 'node', 'service', 'intention');
+      requireAccess(context.authorizer, 'mesh', '', 'read');
+      return findInvalidRows(reader, context.datacenter);
     }),
     'Doctor.UnusedEntries': sliced.endpoint([servicesTable, configEntriesTable], (reader, _request, context) => {
       requireAllNames(context, 'service', 'intention');

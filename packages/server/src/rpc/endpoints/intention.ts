@@ -25,6 +25,7 @@ import { configEntriesTable, configEntryKindPrefix } from '../../state/tables/co
 import { foldName } from '../../state/tables/keys.ts';
 import type { StateReader } from '../../state/types.ts';
 import type { ReadContext, ReadEndpoint, ReadEndpoints, WriteContext, WriteEndpoints } from '../types.ts';
+import { refuseConflicts } from './config-entry.ts';
 import { intentionFilter } from './shared/filter.ts';
 import { assertLookupId } from './shared/validate.ts';
 import { measure } from './shared/wrappers.ts';
@@ -52,6 +53,7 @@ async function validateAndPropose(edit: IntentionEdit, context: WriteContext): P
   // The stored entry may have the destination's name in another case, which the authorizer of an embedding program may distinguish.
   requireAccess(context.authorizer, 'intention', outcome.destination, 'write');
   if (!isName(outcome.destination)) throw new LictorError('invalid-argument', 'Invalid name: control characters are not allowed');
+  refuseConflicts([{ kind: 'service-intentions', name: outcome.destination, next: outcome.next }], context);
   const { index } = await context.propose(INTENTION_APPLY, edit);
   return index;
 }

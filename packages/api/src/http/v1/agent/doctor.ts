@@ -79,7 +79,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     requireAccessBelow(await permissions, 'node', '', 'read');
     return filterRefusals(await deps.surveyAgents(), await permissions);
   };
-  const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, schedule] = await Promise.all([
+  const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, invalidRows, schedule] = await Promise.all([
     factOf(reads.read('Operator.AutopilotState', {}).then(({ Servers }) => Object.values(Servers))),
     factOf(readMembers()),
     factOf(readSurvey()),
@@ -87,6 +87,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     factOf(reads.read('Doctor.StoppedProxies', {})),
     factOf(reads.read('Doctor.DeniedUpstreams', {})),
     factOf(reads.read('Doctor.UnusedEntries', {})),
+    factOf(reads.read('Doctor.InvalidRows', {})),
     factOf(reads.read('Doctor.SnapshotSchedule', {})),
     permissions.catch((error: unknown) => (isTokenNotFound(error) ? Promise.reject(error) : undefined)),
   ]);
@@ -103,6 +104,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     stoppedProxies,
     deniedUpstreams,
     unusedEntries,
+    invalidRows,
     schedule,
   };
 }
