@@ -41,6 +41,7 @@ export function startBuiltinProxies(deps: BuiltinDeps, host: DataplaneHost): Pro
       drainTimeoutMs: settings.shutdownGracePeriodSeconds * 1000,
       prometheusBindAddr: joinHostPort(settings.envoyAdminBindAddress, settings.envoyAdminBindPort),
       environment: env,
+      isOneApplication: true,
     },
     {
       clock,

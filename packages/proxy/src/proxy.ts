@@ -47,6 +47,8 @@ export interface HostedProxy extends Proxy {
   readonly isServing: boolean;
   /** Frees the addresses of the upstreams during a drain, which would keep them until its inbound streams have ended. */
   stopUpstreams(): void;
+  /** @param otherInbound The upstreams also stay open until this resolves, because the application has further proxies */
+  stop(otherInbound?: Promise<unknown>): Promise<void>;
 }
 
 export interface ThreadedProxyDeps extends HostedProxyDeps {
@@ -162,13 +164,13 @@ export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps
     });
   };
 
-  const drain = async (): Promise<void> => {
+  const drain = async (otherInbound?: Promise<unknown>): Promise<void> => {
     admin?.beginDrain();
     if (isShared()) registrar?.abandon();
     else await registrar?.stop();
     if (runtime !== undefined) {
       runtime.stopAccepting();
-      await waitForStreams(runtime, replicas?.drain(isShared()), options, deps, drainSkipped.promise);
+      await waitForStreams(runtime, { inWorkers: replicas?.drain(isShared()), otherInbound }, options, deps, drainSkipped.promise);
       // The replicas are told first, so that their connections close even if this thread's proxy throws.
       const closed = replicas?.close();
       runtime.close();
@@ -183,9 +185,9 @@ export function createHostedProxy(options: ProxyOptions, deps: ThreadedProxyDeps
   return {
     start,
     ready: ready.promise,
-    stop: () => {
+    stop: (otherInbound) => {
       if (stopping !== undefined) drainSkipped.resolve();
-      stopping ??= drain();
+      stopping ??= drain(otherInbound);
       return stopping;
     },
     stopUpstreams: () => runtime?.stopUpstreams(),
@@ -227,17 +229,17 @@ async function reportReady(proxyId: string, deps: ProxyDeps): Promise<void> {
   }
 }
 
-/** @param inWorkers Resolves when the streams of the worker threads have ended, if there are any threads */
+/** Also waits for the streams of the worker threads and of the application's other proxies, if there are any. */
 async function waitForStreams(
   runtime: ServiceProxy,
-  inWorkers: Promise<unknown> | undefined,
+  { inWorkers, otherInbound }: Record<'inWorkers' | 'otherInbound', Promise<unknown> | undefined>,
   options: ProxyOptions,
   deps: ProxyDeps,
   skipped: Promise<void>,
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { connections } = runtime;
-  if (connections === 0 && inWorkers === undefined && !runtime.context.sockets.isShared()) return;
+  if (connections === 0 && (inWorkers ?? otherInbound) === undefined && !runtime.context.sockets.isShared()) return;
   if (connections > 0) deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
-  await doneWithin(deps.clock, timeoutMs, Promise.race([Promise.all([runtime.whenDrained(), inWorkers]), skipped]));
+  await doneWithin(deps.clock, timeoutMs, Promise.race([Promise.all([runtime.whenDrained(otherInbound), inWorkers]), skipped]));
 }

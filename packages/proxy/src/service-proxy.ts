@@ -129,12 +129,15 @@ export class ServiceProxy {
     return context.registry.size + upstreamListeners.httpConnections + others;
   }
 
-  /** Finishes the drain after `stopAccepting`: waits for the inbound streams, then stops the upstreams and waits for their streams. */
-  async whenDrained(): Promise<void> {
+  /**
+   * Finishes the drain after `stopAccepting`: waits for the inbound streams, then stops the upstreams and waits for their streams.
+   * @param otherInbound Resolves when the application's other proxies have drained
+   */
+  async whenDrained(otherInbound?: Promise<unknown>): Promise<void> {
     const { context, inboundListeners, upstreamListeners, gatewayHost, exposedPaths } = this;
     // During a handover, a connection that was accepted a moment ago is served too, although it is no stream yet.
     const accepted = context.sockets.isShared() ? [inboundListeners.whenIdle(), upstreamListeners.whenIdle()] : [];
-    await Promise.all([...accepted, gatewayHost.listeners.whenDrained(), exposedPaths.listeners.whenDrained()]);
+    await Promise.all([...accepted, otherInbound, gatewayHost.listeners.whenDrained(), exposedPaths.listeners.whenDrained()]);
     await context.registry.whenNoInbound();
     await this.#inboundThreads.leaveAndWait(this.#abort.signal);
     if (!this.context.hasStoppedUpstreams) this.stopUpstreams();

@@ -18,6 +18,8 @@ const LIST_INTERVAL_MS = 1000;
 export interface NodeProxyOptions extends Omit<ProxyOptions, 'source'> {
   /** The IDs of proxies and the names of services that are left to other proxies. Without this list, no registration is left for any reason. */
   readonly except?: readonly string[];
+  /** Whether all proxies serve one application, as in a pod, so that requests to any of them need the upstreams. Default: false. */
+  readonly isOneApplication?: boolean;
 }
 
 export interface NodeProxyDeps extends Omit<ProxyDeps, 'controlPlane'>, Pick<ThreadedProxyDeps, 'threads' | 'onMetricsAddress'> {
@@ -81,6 +83,7 @@ export class NodeProxy {
     this.#abort.abort();
     this.#admin.beginDrain();
     if (isRepeated) this.#closeAll();
+    else if (this.#options.isOneApplication) this.#drainApplication();
     else await this.#drainAll();
     await Promise.all(this.#draining.values());
     await this.#admin.stop();
@@ -178,11 +181,11 @@ export class NodeProxy {
   }
 
   /** Resolves when the proxy has drained. */
-  async #remove(id: string): Promise<void> {
+  async #remove(id: string, otherInbound?: Promise<unknown>): Promise<void> {
     const served = this.#served.get(id);
     if (served === undefined) return;
     this.#served.delete(id);
-    const drained = served.proxy.stop().then(() => void this.#draining.delete(served));
+    const drained = served.proxy.stop(otherInbound).then(() => void this.#draining.delete(served));
     this.#draining.set(served, drained);
     await drained;
   }
@@ -198,6 +201,16 @@ export class NodeProxy {
     const proxies = [...this.#served.values()].map(({ listed }) => listed);
     await drainCallersFirst(proxies, overdue.promise, ({ ID }) => this.#remove(ID));
     for (const timer of timers) timer.cancel();
+  }
+
+  /** All proxies stop their inbound traffic now, and the proxies that make the application's calls outlast the others. */
+  #drainApplication(): void {
+    for (const [id, { listed, proxy }] of this.#served) {
+      const { Upstreams, Mode } = proxy.observed?.snapshot?.Registration?.Proxy ?? listed.Proxy;
+      if (Upstreams.length === 0 && Mode !== 'transparent') void this.#remove(id);
+    }
+    const others = Promise.all(this.#draining.values());
+    for (const id of this.#served.keys()) void this.#remove(id, others);
   }
 
   #closeAll(): void {

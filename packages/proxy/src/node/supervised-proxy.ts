@@ -53,10 +53,10 @@ export class SupervisedProxy {
   }
 
   /** Drains the proxy. A second call closes its connections at once. Never rejects. */
-  async stop(): Promise<void> {
+  async stop(otherInbound?: Promise<unknown>): Promise<void> {
     this.#isStopping = true;
     this.#restart?.cancel();
-    if (this.#proxy !== undefined) await this.#end(this.#proxy);
+    if (this.#proxy !== undefined) await this.#end(this.#proxy, otherInbound);
   }
 
   stopUpstreams(): void {
@@ -79,7 +79,9 @@ export class SupervisedProxy {
     if (!this.#isStopping) this.#restart = clock.setTimer(pauseMs, () => this.start());
   }
 
-  #end(proxy: HostedProxy): Promise<void> {
-    return proxy.stop().catch((error: unknown) => this.#deps.logger.error('proxy did not stop cleanly', { error: messageOf(error) }));
+  #end(proxy: HostedProxy, otherInbound?: Promise<unknown>): Promise<void> {
+    return proxy
+      .stop(otherInbound)
+      .catch((error: unknown) => this.#deps.logger.error('proxy did not stop cleanly', { error: messageOf(error) }));
   }
 }
