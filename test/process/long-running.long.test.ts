@@ -59,6 +59,10 @@ async function start(launcher: readonly string[], name: string, nodeOptions = ''
   return { command, stop, debuggerPort };
 }
 
+function preloading(script: string): string {
+  return `--import=data:text/javascript,${encodeURIComponent(script)}`;
+}
+
 function writeInputFiles(folder: string, port: number): void {
   const kubeconfig = {
     'current-context': 'test',
@@ -90,14 +94,15 @@ describe.skipIf(missingPrograms('python3').length > 0)('a long-running command',
     });
 
     it.each(oneOf(OUTPUTS))('starts and stops while nobody reads its %s', async (kind) => {
-      const { stop } = await start(['python3', join(import.meta.dirname, 'stalled-output.py'), kind, LICTOR], name);
+      const warns = preloading("process.on('SIGTERM', () => process.emitWarning('a warning of Node'))");
+      const { stop } = await start(['python3', join(import.meta.dirname, 'stalled-output.py'), kind, LICTOR], name, warns);
       expect(await stop('SIGTERM')).toBeTypeOf('number');
     });
   });
 
   it('closes a debugger that a signal has opened while Node was starting', async () => {
     const early = "import { url } from 'node:inspector'; process.kill(process.pid, 'SIGUSR1'); while (url() === undefined);";
-    const { debuggerPort } = await start([LICTOR], 'connect proxy', `--import=data:text/javascript,${encodeURIComponent(early)}`);
+    const { debuggerPort } = await start([LICTOR], 'connect proxy', preloading(early));
     await expect(once(connect(debuggerPort, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
   });
 

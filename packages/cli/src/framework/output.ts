@@ -23,6 +23,8 @@ export class ProcessOutput implements Output {
   stopBlocking({ outlives, printsLog = outlives !== undefined }: Command): void {
     const stream = standardOutput(this.#descriptor);
     if (stream !== this.#stream) this.#stream = stream.on('error', this.#onError);
+    // The warnings of Node, libraries and worker threads must not block either.
+    if (this.#descriptor === 2) Object.defineProperty(process, 'stderr', { value: stream });
     if (printsLog) this.#maxUnreadBytes = MAX_UNREAD_BYTES;
   }
 
