@@ -1,7 +1,7 @@
 import type { Sample } from './load/sample.ts';
 import { type Figures, type LoadRow, type Row, type RowResult, summarize, type ValueRow } from './row.ts';
 import { type Settings, withScope } from './targets/scope.ts';
-import type { Target } from './targets/target.ts';
+import { BARE_RELAY, type Target } from './targets/target.ts';
 
 const FIRST_MS = 2000;
 const WARM_UP_MS = 1000;
@@ -9,9 +9,15 @@ const ROUND_MS = 1200;
 
 /** Measures a row for Lictor, and for its peer when there is one. No program of the row runs any more when this settles. */
 export async function measureRow(row: Row, lictor: Target, peer: Target | undefined, settings: Settings): Promise<RowResult> {
-  const targets = peer === undefined ? [lictor] : [lictor, peer];
-  const [own, other] = await ('start' in row ? measureLoads(row, targets, settings) : measureValues(row, targets, settings));
-  return { row, lictor: own as Figures, ...(peer !== undefined && { peer: { label: peer.label, ...(other as Figures) } }) };
+  const targets = [lictor, peer, row.hasFloor && BARE_RELAY].filter((target) => target !== undefined);
+  const figures = await ('start' in row ? measureLoads(row, targets, settings) : measureValues(row, targets, settings));
+  const [own, other] = figures;
+  return {
+    row,
+    lictor: own as Figures,
+    floor: row.hasFloor && figures.at(-1),
+    ...(peer !== undefined && { peer: { label: peer.label, ...(other as Figures) } }),
+  };
 }
 
 async function measureValues(row: ValueRow, targets: readonly Target[], settings: Settings): Promise<Figures[]> {

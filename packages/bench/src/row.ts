@@ -21,6 +21,8 @@ interface RowHead {
   readonly goal?: Goal | undefined;
   /** The program that Lictor is compared with. Default: Consul. */
   readonly peer?: 'consul' | 'envoy' | 'one thread' | 'none';
+  /** Set when the bare relay is measured too, which shows how much of the result is Node's own. */
+  readonly hasFloor?: true;
   /** A program that has to be on the PATH. */
   readonly needs?: string;
   /** Set when Lictor cannot be measured without Consul, which makes its input. */
@@ -53,6 +55,7 @@ export interface RowResult {
   readonly row: Row;
   readonly lictor: Figures;
   readonly peer?: Figures & { readonly label: string };
+  readonly floor?: Figures | undefined;
 }
 
 export function summarize(samples: readonly Sample[]): Sample {

@@ -17,6 +17,7 @@ const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = {
   'p99 at first': (result) => formatFigures(first(result, 'p99Ms'), 'ms'),
   'processor time at first': (result) => formatFigures(first(result, 'processorUs'), 'us'),
   client: (result) => formatFigures(warm(result, 'clientUs'), 'us'),
+  'bare relay': ({ row, floor }) => formatFigures([floor?.value], row.unit),
 };
 
 export const TABLE_HEAD = tableHead(Object.keys(COLUMNS));
@@ -27,8 +28,8 @@ export function formatRow(result: RowResult): string {
 
 /** Converts a result to the form that `--json` writes. */
 export function plainResult(result: RowResult): object {
-  const { row, lictor, peer } = result;
-  return { name: row.name, unit: row.unit, lictor, peer, ratio: ratioOf(result), goal: row.goal, isMet: meetsGoal(result) };
+  const { row, lictor, peer, floor } = result;
+  return { name: row.name, unit: row.unit, lictor, peer, floor, ratio: ratioOf(result), goal: row.goal, isMet: meetsGoal(result) };
 }
 
 /**

@@ -50,6 +50,7 @@ function resourcesOf({ direction, port, targetPort, isHttp2, isTcp, leaf, rootPe
   const http2 = extension('upstreams.http.v3.HttpProtocolOptions', { explicit_http_config: { http2_protocol_options: {} } });
   const cluster = {
     name,
+    circuit_breakers: { thresholds: [{ max_connections: 16_384 }] },
     load_assignment: { cluster_name: name, endpoints: [{ lb_endpoints: [{ endpoint: onLoopback(targetPort) }] }] },
     ...(isHttp2 === true && { typed_extension_protocol_options: { [http2.name]: http2.typed_config } }),
     ...(direction === 'upstream' && tls('UpstreamTlsContext')),

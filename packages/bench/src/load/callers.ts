@@ -15,6 +15,8 @@ export interface CallerEvents {
   readonly onError: (error: Error) => void;
 }
 
+export type CreateCaller = (events: CallerEvents, position: number) => Caller;
+
 export interface CallersOptions {
   readonly program: Metered;
   readonly callers: number;
@@ -25,7 +27,7 @@ export interface CallersOptions {
 }
 
 /** A load of callers that each send a request when the one before is answered. Their first call opens the connection, and is not measured. */
-export function callersLoad(options: CallersOptions, createCaller: (events: CallerEvents, position: number) => Caller): Load {
+export function callersLoad(options: CallersOptions, createCaller: CreateCaller): Load {
   return async (durationMs) => {
     const callers = new Callers(options, createCaller);
     try {
@@ -49,7 +51,7 @@ class Callers {
   #busy = 0;
   #finished = Promise.withResolvers<void>();
 
-  constructor({ callers, pauseMs }: CallersOptions, createCaller: (events: CallerEvents, position: number) => Caller) {
+  constructor({ callers, pauseMs }: CallersOptions, createCaller: CreateCaller) {
     this.#pauseMs = pauseMs;
     this.#sentMs = new Float64Array(callers);
     const onError = (error: Error): void => this.#finished.reject(error);

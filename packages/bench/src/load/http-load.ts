@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type CallerEvents, type CallersOptions, callersLoad } from './callers.ts';
+import { type CallerEvents, type CallersOptions, callersLoad, type CreateCaller } from './callers.ts';
 import { openConnection } from './connection.ts';
 import type { Load } from './sample.ts';
 
@@ -27,11 +27,15 @@ export function httpCall(method: string, path: string, expected: string, { body 
 
 /** A load that sends the calls in turn over persistent connections. Each run continues where the last one ended. */
 export function httpLoad(port: number, calls: readonly HttpCall[], options: CallersOptions): Load {
+  return callersLoad(options, httpCallers(port, calls));
+}
+
+export function httpCallers(port: number, calls: readonly HttpCall[]): CreateCaller {
   let next = 0;
-  return callersLoad(options, (events) => {
+  return (events) => {
     const connection = new HttpConnection(port, events);
     return { call: () => connection.send(calls[next++ % calls.length] as HttpCall), close: () => connection.close() };
-  });
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { type Caller, type CallerEvents, type CallersOptions, callersLoad } from './callers.ts';
+import { type Caller, type CallerEvents, type CallersOptions, callersLoad, type CreateCaller } from './callers.ts';
 import { openConnection } from './connection.ts';
 import {
   END_HEADERS,
@@ -38,12 +38,16 @@ export interface Http2Options extends CallersOptions {
 
 /** A load with a stream for each caller. A response must have the status 200, the body, and trailers if it was sent with them. */
 export function http2Load(port: number, exchange: Http2Exchange, options: Http2Options): Load {
+  return callersLoad(options, http2Callers(port, exchange, options));
+}
+
+export function http2Callers(port: number, exchange: Http2Exchange, options: Omit<Http2Options, keyof CallersOptions>): CreateCaller {
   const { streamsPerConnection = STREAMS_PER_CONNECTION, tls } = options;
   let client: Http2Client;
-  return callersLoad(options, (events, position) => {
+  return (events, position) => {
     if (position % streamsPerConnection === 0) client = new Http2Client(port, exchange, events.onError, tls);
     return client.createCaller(events);
-  });
+  };
 }
 
 /** Creates an application that gives the exchange's response to every request. */

@@ -2,9 +2,9 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { framed } from './raw-grpc.ts';
-import type { CallersOptions } from './callers.ts';
-import { httpCall, httpLoad } from './http-load.ts';
-import { createHttp2Application, type Http2Exchange, http2Load } from './http2-load.ts';
+import { callersLoad, type CallersOptions, type CreateCaller } from './callers.ts';
+import { httpCall, httpCallers, httpLoad } from './http-load.ts';
+import { createHttp2Application, type Http2Exchange, http2Callers, http2Load } from './http2-load.ts';
 import type { Load } from './sample.ts';
 import { echoLoad, TcpApplication } from './tcp-load.ts';
 
@@ -21,13 +21,9 @@ export interface Protocol {
 
 export const TCP: Protocol = { name: 'tcp', createApplication: () => new TcpApplication().server, load: echoLoad };
 
-const RESPONSE = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`);
-
 export const HTTP1: Protocol = {
   name: 'http',
-  // The application answers every chunk without parsing it, so that it takes little processor time from the sidecars.
-  createApplication: () =>
-    createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(RESPONSE))),
+  createApplication: () => createHttp1Application(BODY),
   load: (port, options) => httpLoad(port, [httpCall('GET', PATH, BODY)], options),
 };
 
@@ -40,7 +36,7 @@ export const HTTP2_GET: Http2Exchange = {
 
 export const HTTP2: Protocol = overHttp2('http2', HTTP2_GET);
 
-const GRPC_CALL: Http2Exchange = {
+export const GRPC_CALL: Http2Exchange = {
   request: {
     headers: { ':method': 'POST', ...ORIGIN, ':path': '/bench.Items/Get', 'content-type': 'application/grpc', te: 'trailers' },
     body: framed(Buffer.from(PATH)),
@@ -65,6 +61,31 @@ export async function verifyGrpc(port: number): Promise<void> {
     .on('trailers', (trailers: IncomingHttpHeaders) => (status = trailers['grpc-status']));
   const body = await buffer(stream.end(request.body)).finally(() => session.destroy());
   if (status !== '0' || !body.equals(response.body)) throw new Error(`wrong answer to a gRPC call, with status ${String(status)}`);
+}
+
+export interface SizedProtocol extends Protocol {
+  readonly name: 'tcp' | 'http' | 'http2';
+  callersOf(port: number): CreateCaller;
+}
+
+/** GET requests whose responses have a body of this size. The `tcp` service speaks HTTP/1.1, which its sidecars only relay. */
+export function withResponsesOf(name: SizedProtocol['name'], bytes: number): SizedProtocol {
+  const body = 'x'.repeat(bytes);
+  const exchange = { ...HTTP2_GET, response: { ...HTTP2_GET.response, body: Buffer.from(body) } };
+  const callersOf = (port: number): CreateCaller =>
+    name === 'http2' ? http2Callers(port, exchange, { streamsPerConnection: Infinity }) : httpCallers(port, [httpCall('GET', PATH, BODY)]);
+  return {
+    name,
+    callersOf,
+    createApplication: () => (name === 'http2' ? createHttp2Application(exchange) : createHttp1Application(body)),
+    load: (port, options) => callersLoad(options, callersOf(port)),
+  };
+}
+
+/** The application answers every chunk without parsing it, so that it takes little processor time from the sidecars. */
+function createHttp1Application(body: string): Server {
+  const response = Buffer.from(`HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+  return createServer({ noDelay: true }, (socket) => socket.on('error', () => undefined).on('data', () => socket.write(response)));
 }
 
 function overHttp2(name: Protocol['name'], exchange: Http2Exchange): Protocol {

@@ -19,7 +19,7 @@ export function costRow(name: string, unit: string, goal: Goal | undefined, meas
 /** The rows of one slow measurement, whose names begin with `prefix`. Less is better in each. */
 export function sharedRows<Outcome>(
   prefix: string,
-  options: Pick<ValueRow, 'peer' | 'rounds'>,
+  options: Pick<ValueRow, 'peer' | 'hasFloor' | 'rounds'>,
   measure: Measure<Outcome>,
   figures: readonly Figure<NoInfer<Outcome>>[],
 ): ValueRow[] {

@@ -7,6 +7,7 @@ import { dnsRows, dnsThreadRows } from './dns.ts';
 import { fleetRows } from './fleet.ts';
 import { furtherHttpRows, httpRows } from './http.ts';
 import { nodeProxyRows } from './node-proxy.ts';
+import { ordinaryLoadRows } from './ordinary-load.ts';
 import { raftLargeRows } from './raft-large.ts';
 import { furtherRaftLoadRows, raftLoadRows } from './raft-load.ts';
 import { raftFaultRows, raftRestartRows } from './raft-faults.ts';
@@ -47,4 +48,4 @@ export const FURTHER_ROWS: readonly Row[] = [
 ];
 
 /** Rows that take minutes, and only run when they are named. */
-export const LONG_ROWS: readonly Row[] = [...raftRestartRows, ...stormRows, ...fleetRows];
+export const LONG_ROWS: readonly Row[] = [...raftRestartRows, ...stormRows, ...fleetRows, ...ordinaryLoadRows];

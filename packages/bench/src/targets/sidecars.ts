@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { freePorts } from '@lictor/base/testing';
 import type { CaRoots, IssuedCert } from '@lictor/protocol/internal';
 import { envoyArguments, type EnvoySidecar, until } from '@lictor/test-kit';
@@ -31,11 +32,10 @@ export interface Sidecars extends Metered {
 
 /** Starts an agent, an application for each protocol, and the built-in sidecars of a target or Envoys. */
 export async function startSidecars(target: Target, scope: Scope, protocols: readonly Protocol[]): Promise<Sidecars> {
-  const agent = await DevAgent.start(target.name === 'envoy' ? LICTOR : target, scope);
+  const isStatic = target.name === 'envoy' || target.name === 'relay';
+  const agent = await DevAgent.start(isStatic ? LICTOR : target, scope);
   const destinations = await Promise.all(protocols.map((protocol) => startDestination(scope, `api-${protocol.name}`, protocol)));
-  const programs = await (target.name === 'envoy'
-    ? createEnvoys(target, scope, agent, destinations)
-    : createBuiltIn(scope, agent, destinations));
+  const programs = await (isStatic ? createStatic(target, scope, agent, destinations) : createBuiltIn(scope, agent, destinations));
   const startedMs = performance.now();
   for (const program of programs) program.start();
   for (const destination of destinations) await untilReachable(destination, programs);
@@ -55,10 +55,16 @@ export async function startDestination(scope: Scope, name: string, protocol: Pro
 }
 
 /** Registers a service with a sidecar that has these upstreams. */
-export async function registerService(agent: DevAgent, service: Destination, upstreams: readonly Destination[]): Promise<void> {
+export async function registerService(
+  agent: DevAgent,
+  service: Destination,
+  upstreams: readonly Destination[],
+  ID = service.name,
+): Promise<void> {
   const Upstreams = upstreams.map(({ name, upstreamPort }) => ({ DestinationName: name, LocalBindPort: upstreamPort }));
   await agent.api('PUT', '/v1/config', { Kind: 'service-defaults', Name: service.name, Protocol: service.protocol.name });
   await agent.api('PUT', '/v1/agent/service/register', {
+    ID,
     Name: service.name,
     Port: service.applicationPort,
     Connect: { SidecarService: { Port: service.publicPort, Proxy: { Upstreams } } },
@@ -99,9 +105,9 @@ async function createBuiltIn(scope: Scope, agent: DevAgent, destinations: readon
   return [...destinations, caller].map(({ name }) => createProxy(scope, agent, ['-sidecar-for', name]));
 }
 
-/** Envoys get a static configuration with the agent's certificates. */
-async function createEnvoys(
-  { command }: Target,
+/** Envoys and bare relays get a static configuration with the agent's certificates. */
+async function createStatic(
+  { name: kind, command }: Target,
   scope: Scope,
   agent: DevAgent,
   destinations: readonly Destination[],
@@ -116,7 +122,9 @@ async function createEnvoys(
     inbound.push({ ...shared, direction: 'inbound', port: publicPort, targetPort: applicationPort, leaf });
     upstreams.push({ ...shared, direction: 'upstream', port: upstreamPort, targetPort: publicPort, leaf: callerLeaf });
   }
-  return [...inbound.map((listener) => envoyArguments(listener)), envoyArguments(...upstreams)].map(
-    (args) => new BenchProgram(scope, { name: 'envoy', command, args }),
-  );
+  const commandLines =
+    kind === 'relay'
+      ? [...inbound, ...upstreams].map((listener) => [join(import.meta.dirname, 'bare-relay.mjs'), JSON.stringify(listener)])
+      : [...inbound.map((listener) => envoyArguments(listener)), envoyArguments(...upstreams)];
+  return commandLines.map((args) => new BenchProgram(scope, { name: kind, command, args }));
 }

@@ -5,7 +5,7 @@ import { findEnvoy, LICTOR_COMMAND } from '@lictor/test-kit';
 
 /** A program that is measured. */
 export interface Target {
-  readonly name: 'lictor' | 'consul' | 'envoy';
+  readonly name: 'lictor' | 'consul' | 'envoy' | 'relay';
   /** The name for tables, which for a peer has its version. */
   readonly label: string;
   readonly command: string;
@@ -20,6 +20,9 @@ export const LICTOR: Target = {
 
 /** This build without worker threads. */
 export const ONE_THREAD: Target = { ...LICTOR, label: 'one thread', environment: { LICTOR_THREADS: '1' } };
+
+/** A Node program that only relays bytes with mutual TLS, in the place of a sidecar. */
+export const BARE_RELAY: Target = { name: 'relay', label: 'bare relay', command: process.execPath };
 
 /** Another build of Lictor, whose `bin/lictor` is in LICTOR_BENCH_BASELINE. */
 export function findBaseline(): Target | undefined {
