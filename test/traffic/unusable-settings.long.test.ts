@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../support/process.ts';
-import { ask } from './support/apps.ts';
+import { ask, createEchoApp } from './support/apps.ts';
 import { PROXIES, TestMesh } from './support/mesh.ts';
 
 const ring = (RingHashConfig: object) => ({
@@ -18,7 +18,11 @@ const ENTRIES = {
   'listeners that Envoy rejects': defaults({ AccessLogs: { Enabled: true, TextFormat: '%NO_SUCH_OPERATOR%' } }),
 };
 
-describe.each(PROXIES)('the %s sidecar of a TCP service', (kind) => {
+const CALLEES = PROXIES.flatMap((kind) =>
+  (kind === 'Envoy' ? ['sidecar', 'terminating-gateway'] : ['sidecar']).map((role) => [kind, role] as const),
+);
+
+describe.each(CALLEES)('the %s %s of a TCP service', (kind, role) => {
   let mesh: TestMesh;
   let port = 0;
   const decide = async (Action: string): Promise<void> => {
@@ -28,13 +32,21 @@ describe.each(PROXIES)('the %s sidecar of a TCP service', (kind) => {
 
   beforeAll(async () => {
     mesh = await TestMesh.start();
-    const [LocalBindPort] = await freePorts(1);
-    await mesh.service('shop', { kind, proxy: { Upstreams: [{ DestinationName: 'stock', LocalBindPort }] } });
+    const [Port] = await freePorts(1);
+    if (role === 'sidecar') await mesh.service('shop', { kind, proxy: { Upstreams: [{ DestinationName: 'stock', LocalBindPort: Port }] } });
+    else {
+      await mesh.write({ Kind: role, Name: 'exit', Services: [{ Name: 'shop' }, { Name: 'stock' }] });
+      await mesh.put('/v1/agent/service/register', { Name: 'shop', Port: await mesh.listen(createEchoApp('shop')) });
+      await mesh.put('/v1/agent/service/register', { Kind: role, Name: 'exit', Address: '127.0.0.1', Port });
+      await mesh.run('exit', kind);
+    }
     port = (await mesh.caller('shop')).shop;
   });
   afterAll(() => mesh.stop());
 
-  it.each(Object.entries(ENTRIES))('follows its intentions in spite of %s', async (_, entry) => {
+  const entries = Object.entries(ENTRIES).filter(([name]) => role === 'sidecar' || !name.includes('public listener'));
+
+  it.each(entries)('follows its intentions in spite of %s', async (_, entry) => {
     const status = async () => (await mesh.agent.json<{ State: string }[]>('/v1/agent/lictor/proxies')).map(({ State }) => State).join();
     const isReported = () => expect.poll(status).toMatch(kind === 'Envoy' ? /rejected|failed/ : /current,current/);
     await decide('allow');
