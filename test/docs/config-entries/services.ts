@@ -66,7 +66,7 @@ TransparentProxy { MeshDestinationsOnly = true }`,
     fields: {
       'TransparentProxy.MeshDestinationsOnly': both('Transparent proxies close connections to addresses outside the mesh.'),
       AllowEnablingPermissiveMutualTLS: servers(
-        'Lets a config entry change its `MutualTLSMode` to `permissive`. It restricts neither entries that already have that mode, **nor registrations**.',
+        'Lets a config entry change its `MutualTLSMode` to `permissive`. Entries that already have that mode keep it. A registration with that mode needs this setting for as long as it runs.',
       ),
       ValidateClusters: envoy('Envoy rejects routes that name a cluster which it does not have.'),
       AuditIntentions: both(
