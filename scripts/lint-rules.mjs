@@ -45,6 +45,9 @@ export default {
       LogicalExpression:
         /typeof (\S+) === 'object' && \1 !== null && !Array\.isArray\(\1\)$|typeof (\S+) !== 'object' \|\| \2 === null \|\| Array\.isArray\(\2\)$/,
     }),
+    'one-socket-reset': ban('Use `resetSocket` of @lictor/base/system. This call throws for TLS and Unix sockets, and can leak a socket.', {
+      MemberExpression: /\.resetAndDestroy$/,
+    }),
     'one-backoff': ban('Use `backoffMs` of @lictor/base, which has a limit and jitter.', {
       BinaryExpression: /^\S*(?:Ms|_MS|1000) \* (?:2 \*\* .*(?:[fF]ail|[aA]ttempt|[rR]etr).*|(\S+) \* \1)$/,
       AssignmentExpression: /^(\S+Ms) = .*Math\.min\(.*(?:2 \* \1|\1 \* 2)\b|Ms \*= 2$/,

@@ -29,6 +29,7 @@ const EXAMPLES: Record<string, { copies: string[]; others: string[]; advice?: Re
     copies: ["typeof v === 'object' && v !== null && !Array.isArray(v)", "typeof v !== 'object' || v === null || Array.isArray(v)"],
     others: ["typeof v === 'object' && v !== null"],
   },
+  'one-socket-reset': { copies: ['socket.resetAndDestroy()'], others: ['socket.destroy()'] },
   'one-backoff': {
     copies: ['FIRST_MS * 2 ** (failures - 1)', 'RETRY_MS * failures * failures', 'retryMs = Math.min(MAX_MS, 2 * retryMs)'],
     others: ['MAX_MIB * 2 ** 20', 'limitMs = Math.min(MAX_MS, 2 * ttlMs)'],
