@@ -1,4 +1,5 @@
-import { acceptingReleasedConfig } from '@lictor/config/internal';
+import type { Clock, Logger } from '@lictor/base';
+import { acceptingReleasedConfig, completeConfig, type ReleasedConfig } from '@lictor/config/internal';
 import { memberTags as tagsOfMember } from './membership/member-tags.ts';
 import { startMetrics as startAgentMetrics } from './telemetry/runtime.ts';
 
@@ -173,4 +174,6 @@ export {
 /** @deprecated Only Lictor's own packages need this. */
 export const memberTags = acceptingReleasedConfig(tagsOfMember);
 /** @deprecated Only Lictor's own packages need this. */
-export const startMetrics = acceptingReleasedConfig(startAgentMetrics);
+export const startMetrics = acceptingReleasedConfig((config, clock: Clock, logger?: Logger, currentConfig?: () => ReleasedConfig) =>
+  startAgentMetrics(config, clock, logger, currentConfig && (() => completeConfig(currentConfig()))),
+);

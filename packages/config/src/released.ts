@@ -68,7 +68,7 @@ export function overlay<Given extends object, Members extends object>(
 
 export interface ReleasedOption<K extends string = string, T extends OptionType = OptionType>
   extends Omit<Option<K, T>, 'field' | 'reloads' | 'secretFields'> {
-  readonly reloads?: readonly FieldPath<RuntimeConfig>[];
+  readonly reloads?: readonly Exclude<FieldPath<RuntimeConfig>, 'http.allowedHosts'>[];
 }
 
 type AsReleased<Each> = Each extends Option ? ReleasedOption<Each['key'], Each['type']> : never;
