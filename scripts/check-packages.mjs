@@ -57,7 +57,7 @@ await checkNodeGuide();
 const libraries = names.filter((name) => entriesOf(join(ROOT, 'packages', name)).length > 0);
 for (const name of libraries) await checkEntryPoints(name);
 await checkTypes('all packages, for a bundler', libraries.map(consumerOf), BUNDLER);
-for (const release of ['first-release', 'second-release', 'third-release']) await checkProgramsFor(release);
+for (const release of ['first-release', 'second-release', 'third-release', 'fourth-release']) await checkProgramsFor(release);
 await checkExpress();
 await checkWebUi();
 if (cloning) await runMainJob(await cloning);

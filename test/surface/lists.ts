@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The commits of the releases, oldest first. */
-export const RELEASES = ['e472a30', '59c8247d', 'ade42bd3'] as const;
+export const RELEASES = ['e472a30', '59c8247d', 'ade42bd3', '8044f674'] as const;
 export type Release = (typeof RELEASES)[number];
 
 const ADDED = '\n# Added since.\n';

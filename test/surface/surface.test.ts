@@ -25,7 +25,7 @@ const LISTS: Readonly<Record<string, () => readonly string[] | Promise<readonly 
   routes: routeEntries,
 };
 /** The SHA-256 of the released parts of all lists. It changes only when a release is added. */
-const RELEASED_DIGEST = '5f9dba48292c36a028c18f993acb5507c00117b042ec7c3196e53c930f65db97';
+const RELEASED_DIGEST = '14b071829c72bb3aea99293c1b46b171ce58367e334d7249e13552391aaa8e46';
 /** What sibling packages take from each other is no public surface. Only the names that a release has listed must stay. */
 const INTERNAL_EXPORT = /^@lictor\/\S+\/internal(?:\/testing)? /;
 

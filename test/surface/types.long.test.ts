@@ -17,6 +17,7 @@ const ARCHIVES: Readonly<Record<Release, string>> = {
   e472a30: 'first-release-types.tgz',
   '59c8247d': 'second-release-types.tgz',
   ade42bd3: 'third-release-types.tgz',
+  '8044f674': 'fourth-release-types.tgz',
 };
 /** The SHA-256 of the part of types.txt that lists released breaks. */
 const RELEASED_BREAKS_DIGEST = 'c0f560abb6809a3ab5ef323a78cfd61afa5f6de84cc45c7f8e33dea03f9abc0b';

@@ -60,6 +60,7 @@ const DIFFERENCES: Readonly<Record<Release, Difference | undefined>> = {
     },
     refusal: /the raft log was written by a newer version \(format 2|the log has feature level 5, which/,
   },
+  '8044f674': undefined,
 };
 
 const read = (path: string): SteadyRequest => ({
