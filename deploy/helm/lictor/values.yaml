@@ -6,7 +6,7 @@ global:
   # The prefix of the names of all objects. Default: the release's name, followed by "-lictor" unless it contains that.
   name: null
   # The one image of the servers, the controller, the sidecars and the gateways.
-  image: lictor:0.3.0
+  image: lictor:0.4.0
   imagePullPolicy: IfNotPresent
   # Secrets of the release's namespace, as `- name: NAME`. Injected pods need their own.
   imagePullSecrets: []

@@ -44,7 +44,7 @@ describe('a command line', () => {
     const versions = await Promise.all(['version', '-v', '--version'].map((line) => run(line)));
     expect(new Set(versions.map(({ stdout }) => stdout)).size).toBe(1);
     expect(versions[0]?.stdout).toBe(
-      'Consul v1.21.0\nBuild Date 1970-01-01T00:00:01Z\nProtocol 2 spoken by default, understands 2 to 3 (agent will automatically use protocol >2 when speaking to compatible agents)\nLictor v0.3.0\n\n',
+      'Consul v1.21.0\nBuild Date 1970-01-01T00:00:01Z\nProtocol 2 spoken by default, understands 2 to 3 (agent will automatically use protocol >2 when speaking to compatible agents)\nLictor v0.4.0\n\n',
     );
   });
 
