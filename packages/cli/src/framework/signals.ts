@@ -26,11 +26,13 @@ export function handleSignals({ handlesHangup, outlives }: Command, stop: AbortC
     if (count >= SIGNALS_UNTIL_EXIT) process.exit(EXIT.failure);
     stop.abort(new Error(`received ${signal}`));
   };
-  onSignal(onStop, handlesHangup || ignoresHangup() ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP']);
+  onSignal(withoutRepeats(onStop), handlesHangup || ignoresHangup() ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP']);
 }
 
 export const onSignal: Io['onSignal'] = (listener, signals = FORWARDED_SIGNALS) => {
-  const heard = withoutRepeats(listener);
+  const once = withoutRepeats(listener);
+  // Every SIGHUP counts, because the files may have changed since the reload that the last one has caused.
+  const heard = (signal: NodeJS.Signals): void => (signal === 'SIGHUP' ? listener(signal) : once(signal));
   for (const name of signals) process.on(name, heard);
   return () => {
     for (const name of signals) process.removeListener(name, heard);
