@@ -26,6 +26,8 @@ export interface RemoteNode {
  * Anti-entropy never removes these two rows: servers register their own service, and the leader writes the liveness check of every node.
  */
 const SERVER_SERVICE_ID = 'consul';
+/** Earlier releases could store rows without an ID. They stay too, because a deregistration without an ID removes the whole node. */
+const NO_ID = '';
 const RESERVED_TAG_PREFIX = 'consul-';
 
 /**
@@ -61,7 +63,7 @@ function compareServices(state: LocalState, remote: Readonly<Record<string, Node
     record.isInSync = isSameService(record.service, known);
   }
   for (const [id, service] of Object.entries(remote)) {
-    if (state.services.has(id) || id === SERVER_SERVICE_ID) continue;
+    if (state.services.has(id) || id === SERVER_SERVICE_ID || id === NO_ID) continue;
     state.services.set(id, { service, token: NO_TOKEN, source: 'api', isInSync: false, isDeleted: true });
   }
 }
@@ -92,6 +94,7 @@ function compareChecks(state: LocalState, remote: readonly HealthCheck[]): void 
   }
   for (const check of remote) {
     if (state.checks.has(check.CheckID) || check.CheckID === LIVENESS_CHECK_ID || check.ServiceID === SERVER_SERVICE_ID) continue;
+    if (check.CheckID === NO_ID) continue;
     state.checks.set(check.CheckID, { check, token: NO_TOKEN, source: 'api', isInSync: false, isDeleted: true });
   }
 }

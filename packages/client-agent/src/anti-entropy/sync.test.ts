@@ -6,6 +6,7 @@ import { LictorError, NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { LocalState } from '../local/index.ts';
 import { FakeCatalog, serviceOf } from '../local/testing/harness.ts';
+import { compareWithCatalog } from './compare.ts';
 import { syncChanges, type SyncDeps } from './sync.ts';
 
 const NEVER = new AbortController().signal;
@@ -40,6 +41,13 @@ describe('writing differences to the catalog', () => {
     catalog.failure = undefined;
     await syncChanges(deps, NEVER);
     expect(marked(state)).toEqual([]);
+  });
+
+  it('does not remove a stored row without an ID, which would remove the node', () => {
+    const { state, deps } = setUp();
+    const { service } = normaliseService(serviceOf({ name: 'old', port: 1 }));
+    compareWithCatalog(state, deps.node(), { node: null, services: { '': { ...service, ID: '' }, old: service }, checks: [] });
+    expect(marked(state)).toEqual(['a', 'b', 'old']);
   });
 
   it('notices a change during the write of its row', async () => {
