@@ -1,11 +1,10 @@
-import type { Logger } from '@lictor/base';
+import { type Logger, RateLimitedLog } from '@lictor/base';
 import { type ExposedPath, exposedPathsOf, OpaqueConfig, usesHttp2 } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { DEFAULTS } from '../config/types.ts';
 import { ListenerSet } from '../gateway/listener-set.ts';
 import { applicationAt } from '../inbound/application.ts';
-import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { ExposedPort, type ExposedPortDeps, type ExposedRoute } from './exposed-port.ts';
 

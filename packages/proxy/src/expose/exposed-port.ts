@@ -1,5 +1,5 @@
 import { BlockList, isIP, type Socket } from 'node:net';
-import type { Clock } from '@lictor/base';
+import type { Clock, RateLimitedLog } from '@lictor/base';
 import { type ExposedPath, usesHttp2 } from '@lictor/mesh/internal';
 import {
   type HeaderLimit,
@@ -16,7 +16,6 @@ import { Application } from '../inbound/application.ts';
 import type { ApplicationTarget } from '../inbound/context.ts';
 import { callerOf } from '../inbound/serve.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 
 export interface ExposedPortDeps {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import type { RateLimitedLog } from '@lictor/base';
 import type { GatewaySnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import type { ListenAddress, TlsAcceptorDeps } from '@lictor/traffic/internal';
 import { handshakeTimeoutMs } from '../config/from-registration.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 
 /**

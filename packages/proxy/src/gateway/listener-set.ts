@@ -1,9 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { type Clock, joinHostPort, type Logger, messageOf } from '@lictor/base';
+import { type Clock, joinHostPort, type Logger, messageOf, RateLimitedLog } from '@lictor/base';
 import { boundPort } from '@lictor/traffic/internal';
 import { maxInboundConnections } from '../config/from-registration.ts';
 import { countersOf, type ListenerStats } from '../observe/listener-stats.ts';
-import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerReport } from '../observe/status.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { allClosed, type ListeningSockets } from '../sockets/listening-sockets.ts';
@@ -156,7 +155,10 @@ export class ListenerSet {
 
   /** Opens the listeners that are not open yet. A listener that fails is logged, and does not keep the others from opening. */
   async open(): Promise<void> {
-    await Promise.all(this.#byAddress.values().map((listener) => listener.open()));
+    // 0.0.0.0 takes IPv6 too while the port is free there, so it is bound after the other addresses.
+    const rank = (address: string): number => Number(address.startsWith('0.0.0.0:'));
+    const ordered = [...this.#byAddress].sort(([a], [b]) => rank(a) - rank(b));
+    await Promise.all(ordered.map(([, listener]) => listener.open()));
   }
 
   stopAccepting(): void {

@@ -1,9 +1,8 @@
 import type { Socket } from 'node:net';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, type RateLimitedLog } from '@lictor/base';
 import { type CancelDial, type DialDone, relay, type RelayCounters, SocketEnd } from '@lictor/traffic/internal';
 import { startStopwatch } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 

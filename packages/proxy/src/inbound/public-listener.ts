@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, RateLimitedLog } from '@lictor/base';
 import {
   ADMISSION_PROTOCOL,
   applicationProtocols,
@@ -14,7 +14,6 @@ import {
   REFUSAL,
   SocketEnd,
 } from '@lictor/traffic/internal';
-import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import { allClosed, type ListenerAddress, type ListeningSockets } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { refuseTunnel } from '../tunnel/connection.ts';

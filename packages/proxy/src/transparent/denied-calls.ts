@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import type { RateLimitedLog } from '@lictor/base';
 import { ACCESS_DENIED, evaluateIntention, findDeniedServices } from '@lictor/mesh/internal';
 import type { DeniedSnapshot, StrictService } from '@lictor/protocol/internal';
 import { type LocalReply, replyLocally } from '@lictor/traffic/internal';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { upstreamStatsOf } from '../runtime/upstream-contexts.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';

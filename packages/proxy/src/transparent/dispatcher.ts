@@ -1,12 +1,11 @@
 import type { Socket } from 'node:net';
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, type RateLimitedLog } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { canonicalHost, findDestinations, findInterceptedAddresses, meshSchema } from '@lictor/mesh/internal';
 import { decode, type ProxySnapshot, type StrictService } from '@lictor/protocol/internal';
 import { type HttpHandler, NOT_TLS, peekClientHello } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { notFound } from '../expose/exposed-port.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { HttpConnections } from '../upstream/http-connections.ts';
 import { DeniedCalls } from './denied-calls.ts';

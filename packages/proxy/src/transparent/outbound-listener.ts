@@ -1,7 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { joinHostPort, type Logger, messageOf } from '@lictor/base';
+import { joinHostPort, type Logger, messageOf, type RateLimitedLog } from '@lictor/base';
 import { DEFAULTS } from '../config/types.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ListenerAddress, ListeningSockets } from '../sockets/listening-sockets.ts';
 
 export interface OutboundListenerDeps {

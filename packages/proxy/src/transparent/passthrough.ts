@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
+import type { RateLimitedLog } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { DEFAULT_CONNECT_TIMEOUT_MS } from '@lictor/mesh/internal';
 import type { ClusterName, HttpHandler } from '@lictor/traffic/internal';
 import { relayConnection } from '../gateway/relay-connection.ts';
 import { Application, applicationAt } from '../inbound/application.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
-import type { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { upstreamStatsOf } from '../runtime/upstream-contexts.ts';
 

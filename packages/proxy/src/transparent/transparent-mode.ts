@@ -1,9 +1,8 @@
 import type { Socket } from 'node:net';
-import { messageOf } from '@lictor/base';
+import { messageOf, RateLimitedLog } from '@lictor/base';
 import type { ReadOriginalDestination } from '@lictor/base/system';
 import { DEFAULT_OUTBOUND_PORT } from '@lictor/mesh/internal';
 import type { ProxySnapshot } from '@lictor/protocol/internal';
-import { RateLimitedLog } from '../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
 import { allClosed } from '../sockets/listening-sockets.ts';
 import type { Shed } from '../sockets/shed.ts';

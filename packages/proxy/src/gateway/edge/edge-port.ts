@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { RateLimitedLog } from '@lictor/base';
 import { EDGE_LIMITS, edgeUpstreamId, OpaqueConfig, type Warn, withoutPort } from '@lictor/mesh/internal';
 import type { EdgeListener, IssuedCert, ProxySnapshot } from '@lictor/protocol/internal';
 import {
@@ -13,7 +14,6 @@ import {
   TlsAcceptor,
 } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
-import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { CountedStream } from '../../observe/stream-metrics.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import { type Drainable, handshakeDepsOf } from '../gateway.ts';

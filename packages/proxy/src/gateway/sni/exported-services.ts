@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import type { RateLimitedLog } from '@lictor/base';
 import type { GatewayExport } from '@lictor/protocol/internal';
 import {
   type AuthenticatedPeer,
@@ -12,7 +13,6 @@ import {
 } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../../config/header-limit.ts';
 import { callerOf } from '../../inbound/serve.ts';
-import type { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import { type Drainable, handshakeDepsOf } from '../gateway.ts';
 

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import { RateLimitedLog } from '@lictor/base';
 import type { GatewayAddress } from '@lictor/protocol/internal';
 import { peekClientHello } from '@lictor/traffic/internal';
 import { DEFAULTS } from '../../config/types.ts';
-import { RateLimitedLog } from '../../observe/rate-limited-log.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, ListenerPlan } from '../gateway.ts';
 

@@ -1,1 +1,0 @@
-export { RateLimitedLog } from '@lictor/base';
