@@ -12,7 +12,7 @@ import { planLookup, type ResolverFiles } from './lookup-plan.ts';
 
 /** The second attempt waits twice as long, so a silent server is given up after about as long as by the C library. */
 const QUERY_OPTIONS = { timeout: 3000, tries: 2 };
-/** How long an answer for one address family waits for the other. Some name servers never answer AAAA questions (RFC 4074). */
+/** How long an answer with IPv4 addresses waits for the IPv6 ones. Some name servers never answer AAAA questions (RFC 4074). */
 const OTHER_FAMILY_MS = 300;
 /** Searching a longer hosts file would block the event loop, so the C library does it. */
 const MAX_HOSTS_BYTES = 256 * 1024;
@@ -62,10 +62,9 @@ async function askSystem(name: string): Promise<readonly string[]> {
 async function askNameServers(name: string): Promise<readonly string[]> {
   // A new resolver has the current servers of resolv.conf, and no cached answers.
   const resolver = new Resolver(QUERY_OPTIONS);
-  const questions = [resolver.resolve4(name), resolver.resolve6(name)];
+  const questions = [resolver.resolve4(name), resolver.resolve6(name)] as const;
   const settled = Promise.allSettled(questions);
-  const hasAddress = questions.map(async (question) => (await question).length > 0 || settled);
-  await Promise.any([...hasAddress, settled]);
+  await Promise.any([questions[0].then((found): unknown => found.length > 0 || settled), settled]);
   if (!(await doneWithin(systemClock, OTHER_FAMILY_MS, settled))) resolver.cancel();
   const answers = await settled;
   const addresses = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
