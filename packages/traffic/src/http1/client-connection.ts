@@ -18,6 +18,8 @@ const IDLE_MS = 60_000;
 const KEEP_ALIVE_MARGIN_MS = 1000;
 /** How long the server may take to read the last bytes of a tunnel. */
 const TUNNEL_FLUSH_MS = 300_000;
+/** A request that is given up sooner than this says nothing about its connection. It is a little less than the common timeout of a second. */
+const UNANSWERED_MS = 900;
 const MAX_INTERIM_RESPONSES = 128;
 
 export interface ConnectionOwner {
@@ -36,12 +38,14 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
   /** The pool numbers the times at which its connections become idle, and notes the last number of this connection here. */
   idleTurn = 0;
   readonly #socket: Socket;
+  readonly #clock: Clock;
   readonly #owner: ConnectionOwner;
   readonly #decoder: Decoder = new Decoder(this, RESPONSES, () => MAX_HEADER_BYTES);
   readonly #encoder: Encoder;
   readonly #deadline: Deadline;
   #exchange: Http1ClientExchange | undefined;
   #idleMs = IDLE_MS;
+  #sentMs = 0;
   #interimResponses = 0;
   #isRequestOpen = false;
   #isResponseOpen = false;
@@ -54,6 +58,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
 
   constructor(socket: Socket, clock: Clock, owner: ConnectionOwner) {
     this.#socket = socket;
+    this.#clock = clock;
     this.#owner = owner;
     this.#deadline = new Deadline(clock, () => this.close('idle timeout'));
     this.#encoder = new Encoder(socket, () => {
@@ -69,6 +74,7 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
 
   send(exchange: Http1ClientExchange): void {
     this.#exchange = exchange;
+    this.#sentMs = this.#clock.monotonic();
     this.#interimResponses = 0;
     this.#isRequestOpen = exchange.hasBody;
     this.#isResponseOpen = true;
@@ -122,7 +128,8 @@ export class Http1ClientConnection implements BodySink, SocketHandler, MessageHa
     // The proxy behind a TLS connection could take a FIN for a half-close, and go on with the request.
     if (this.#isTunnel || (exchange !== undefined && this.#socket instanceof TLSSocket)) resetSocket(this.#socket);
     else this.#socket.destroy();
-    if (exchange !== undefined && this.#mayBeStale) this.#owner.onUnanswered(this);
+    const isSuspect = failure.kind === 'stale' || this.#clock.monotonic() - this.#sentMs >= UNANSWERED_MS;
+    if (exchange !== undefined && this.#mayBeStale && isSuspect) this.#owner.onUnanswered(this);
     this.#owner.onClosed(this);
     exchange?.fail(failure);
   }

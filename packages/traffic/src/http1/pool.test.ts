@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Dial } from '../http/exchange.ts';
 import { failureReply } from '../http/local-reply.ts';
-import { GET, OK, poolToRawServer, SWITCHED, UPGRADE, when } from './testing/peers.ts';
+import { dialTo, GET, OK, poolToRawServer, SWITCHED, UPGRADE, when } from './testing/peers.ts';
 
 const GIVEN_UP = { kind: 'cancelled', reason: 'given up' } as const;
 
@@ -25,13 +25,30 @@ describe('an HTTP/1 pool', () => {
   });
 
   it('drops the connections that have been idle longer than one that was not answered', async () => {
-    const { send, peer } = await poolToRawServer();
+    const { send, peer, clock } = await poolToRawServer();
     const responses = [send(), send(), send()].map(({ response }) => response.settled());
     for (const server of await Promise.all([0, 1, 2].map(peer))) server.send(OK);
     await Promise.all(responses);
     send().body.abort(GIVEN_UP);
+    // That quick cancellation has left the other connections alone, so this request gets one of them.
+    const unanswered = send();
+    await clock.advance(1000);
+    unanswered.body.abort(GIVEN_UP);
+    send({ target: '/new' });
+    expect((await peer(3)).text).toContain('/new');
+  });
+
+  it('lets requests wait for a busy connection while a slow dial is in progress, and then dials for all', async () => {
+    const dials: Parameters<Dial>[0][] = [];
+    const { send, peer, clock, port } = await poolToRawServer({ dial: (done) => dials.push(done) });
     send();
-    expect(await (await peer(3)).readUntil(GET)).toBe(GET);
+    await clock.advance(8);
+    dialTo(port)(dials.pop() ?? expect.unreachable());
+    await peer(0);
+    for (let request = 0; request < 5; request++) send();
+    expect(dials).toHaveLength(1);
+    await clock.advance(8);
+    expect(dials).toHaveLength(5);
   });
 
   it('copies a body until it has a connection, and makes its writer wait', async () => {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Clock } from '@lictor/base';
+import type { Clock, Timer } from '@lictor/base';
 import type { Dial, HttpFailure, HttpHandler, HttpPool } from '../http/exchange.ts';
 import { DISCARD } from '../http/local-reply.ts';
 import { type ConnectionOwner, Http1ClientConnection, invalidRequest } from './client-connection.ts';
@@ -14,6 +14,8 @@ export interface Http1PoolOptions {
 }
 
 const MAX_PENDING_REQUESTS = 1024;
+/** A dial that takes less than the minimum is too cheap to postpone. The maximum limits the delay where the network makes dials slow. */
+const DIAL_PAUSE = { minMs: 2, maxMs: 10 };
 
 /** Sends requests over HTTP/1.1 connections that it opens on demand and keeps alive. It never pipelines. */
 export function createHttp1Pool(dial: Dial, options: Http1PoolOptions): HttpPool {
@@ -32,6 +34,8 @@ class Pool implements HttpPool, ConnectionOwner {
   readonly #waiting = new Set<Http1ClientExchange>();
   #idleTurns = 0;
   #dials = 0;
+  #lastDialMs = 0;
+  #dialPause: Timer | undefined;
   #retirements = 0;
   #closedReason: string | undefined;
 
@@ -65,6 +69,7 @@ class Pool implements HttpPool, ConnectionOwner {
 
   close(reason: string): void {
     this.#closedReason = reason;
+    this.#dialPause?.cancel();
     this.#idle.length = 0;
     this.#failWaiting(this.#waiting.size, { kind: 'cancelled', reason });
     for (const connection of this.#connections) connection.abort({ kind: 'cancelled', reason });
@@ -125,17 +130,31 @@ class Pool implements HttpPool, ConnectionOwner {
     }
   }
 
-  #dialAsNeeded(): void {
+  /**
+   * A TLS handshake delays the requests beside it, each of which would start another handshake. So while one dial is in progress, further
+   * requests first wait for a busy connection, for about as long as a dial takes.
+   */
+  #dialAsNeeded(mayPause = true): void {
     while (this.#dials < this.#waiting.size && this.#connections.size + this.#dials < this.#maxConnections) {
+      if (mayPause && this.#dials > 0 && this.#connections.size > 0 && this.#lastDialMs >= DIAL_PAUSE.minMs) return this.#dialAfterPause();
       const retirements = this.#retirements;
+      const startedMs = this.#clock.monotonic();
       this.#dials++;
       this.#dial((outcome) => {
         this.#dials--;
+        this.#lastDialMs = this.#clock.monotonic() - startedMs;
         if ('kind' in outcome) this.#onDialFailed(outcome);
         else this.#onConnected(outcome, retirements !== this.#retirements);
         this.#dialAsNeeded();
       });
     }
+  }
+
+  #dialAfterPause(): void {
+    this.#dialPause ??= this.#clock.setTimer(Math.min(this.#lastDialMs, DIAL_PAUSE.maxMs), () => {
+      this.#dialPause = undefined;
+      this.#dialAsNeeded(false);
+    });
   }
 
   /** A connection that was being opened when the pool was retired may only serve a request that was already waiting then. */

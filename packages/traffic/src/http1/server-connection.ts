@@ -41,7 +41,6 @@ const LINGER_MS = 5000;
  */
 const HALF_CLOSED_MS = 60_000;
 const ABANDONED_MS = 1000;
-const HALF_CLOSE_WITHIN_MS = 200;
 
 const CONTINUE: EncodedHead = { text: 'HTTP/1.1 100 Continue\r\n\r\n', framing: 0, isPersistent: true };
 
@@ -121,7 +120,7 @@ class Http1ServerConnection implements ServedConnection, ServerLink, SocketHandl
 
   onFinish(): void {
     this.#hasClientFinished = true;
-    const followsRequest = this.#exchange?.response !== 'open' && this.#clock.monotonic() - this.#lastReadAt < HALF_CLOSE_WITHIN_MS;
+    const followsRequest = this.#exchange?.response !== 'open' && this.#clock.monotonic() - this.#lastReadAt < ABANDONED_MS;
     this.#silenceMs = followsRequest ? HALF_CLOSED_MS : ABANDONED_MS;
     this.advance();
   }

@@ -92,7 +92,7 @@ export async function poolToRawServer({ dial, ...options }: Partial<Http1PoolOpt
     return { response, body: pool.handle(requestOf({ version: 'HTTP/1.1', ...request }), response) };
   };
   const peer = (position: number) => when(() => peers[position]?.text !== '' && peers[position]);
-  return { clock, pool, peers, peer, send };
+  return { clock, port, pool, peers, peer, send };
 }
 
 export function answerOk(response: ResponseSink): void {
