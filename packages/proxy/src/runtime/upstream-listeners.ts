@@ -24,7 +24,8 @@ interface RunningUpstream {
 
 const PREPARED_QUERY = 'prepared_query';
 /** Delay before a listener whose address was in use is opened again. */
-const RETRY_LISTEN_MS = 5000;
+/** The address is usually held by a draining predecessor, and the application's calls are refused from its exit until the next attempt. */
+const RETRY_LISTEN_MS = 100;
 
 /** Opens and closes the upstream listeners, and keeps each one routed to its destination's current protocol and instances. */
 export class UpstreamListeners {
@@ -186,16 +187,17 @@ export class UpstreamListeners {
     return running;
   }
 
-  async #listen(running: RunningUpstream): Promise<void> {
+  async #listen(running: RunningUpstream, lastError = ''): Promise<void> {
     const { logger, clock } = this.#context.deps;
     const upstream = describeUpstream(running.config);
-    logger.info('Starting listener', { listener: upstream, bind_addr: running.config.socketPath || formatAddress(running.config) });
+    if (lastError === '')
+      logger.info('Starting listener', { listener: upstream, bind_addr: running.config.socketPath || formatAddress(running.config) });
     try {
       await running.listener.listen(this.#context.sockets);
     } catch (error) {
-      logger.error('failed to start upstream', { upstream, error: messageOf(error) });
+      if (messageOf(error) !== lastError) logger.error('failed to start upstream', { upstream, error: messageOf(error) });
       clock.setTimer(RETRY_LISTEN_MS, () => {
-        if (!running.abort.signal.aborted && !this.#context.isDraining) void this.#listen(running);
+        if (!running.abort.signal.aborted && !this.#context.isDraining) void this.#listen(running, messageOf(error));
       });
     }
   }
