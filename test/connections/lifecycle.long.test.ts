@@ -165,7 +165,7 @@ describe.runIf(process.platform === 'linux')('a TCP connection', () => {
     );
     await backAtBaseline();
     // A server that resets a connection as soon as it has accepted it fails the dial.
-    expect(problems().filter((line) => !/failed to dial.*(?:ECONNRESET|closed at once)|ejected/.test(line))).toEqual([]);
+    expect(problems().filter((line) => !/failed to dial.*(?:ECONNRESET|closed at once)|ejected|does not answer/.test(line))).toEqual([]);
   });
 
   it('through a lane ends as TCP does', async () => {
@@ -195,6 +195,15 @@ describe.runIf(process.platform === 'linux')('a TCP connection', () => {
       await closed(socket);
     };
     for (let round = 0; round < volume(3, 100); round++) await Promise.all(Array.from({ length: 8 }, sendUntilClosed));
+    await backAtBaseline();
+  });
+
+  it.each(PATHS)('through %s delivers the greeting of a server that closes at once', async (path) => {
+    onConnection = (socket) => socket.write('busy') && socket.destroy();
+    const client = new Endpoint(await dialers[path]());
+    await client.when(() => client.ending !== undefined, 'the server closes');
+    client.act('close');
+    expect(client.received.join('')).toBe('busy');
     await backAtBaseline();
   });
 

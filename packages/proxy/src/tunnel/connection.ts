@@ -93,6 +93,7 @@ export class TunnelConnection {
   /** Refuses a stream with a reason, then closes the connection. Frames that the caller has sent already are read and dropped. */
   refuse(refusal: Refusal): void {
     if (this.#state === 'closed') return;
+    this.#destroyLater();
     this.#lastFrame(encodeRefusal(FRAME.refuse, refusal));
   }
 
@@ -121,7 +122,7 @@ export class TunnelConnection {
     this.#state = 'streaming';
     this.#stream = new TunnelStream(this.wire, {
       finished: () => this.#onStreamFinished(),
-      reset: (refusal) => this.#reset(refusal),
+      reset: (refusal, isComplete) => this.#reset(refusal, isComplete),
     });
     return this.#stream;
   }
@@ -134,9 +135,11 @@ export class TunnelConnection {
     this.#events.onIdle?.();
   }
 
-  #reset(refusal: Refusal): void {
+  #reset(refusal: Refusal, isComplete: boolean): void {
     if (this.#state === 'closed') return;
     this.#stream = undefined;
+    // A complete stream waits for its reader, however slow. The peer closes the connection when it gets to the frame.
+    if (!isComplete || refusal.code !== REFUSAL.reset) this.#destroyLater();
     this.#lastFrame(encodeRefusal(FRAME.reset, refusal));
   }
 
@@ -145,6 +148,10 @@ export class TunnelConnection {
     this.#state = 'closed';
     this.wire.writeFrame(frame);
     this.wire.close();
+    this.#events.onClosed?.();
+  }
+
+  #destroyLater(): void {
     const destroyAfter = (delayMs: number): Timer => this.#clock.setTimer(delayMs, () => this.socket.destroy());
     let timer = destroyAfter(FLUSH_MS);
     this.socket.once('finish', () => {
@@ -152,7 +159,6 @@ export class TunnelConnection {
       timer = destroyAfter(LINGER_MS);
     });
     this.socket.once('close', () => timer.cancel());
-    this.#events.onClosed?.();
   }
 
   #onData(piece: Buffer): void {

@@ -5,8 +5,8 @@ import type { TunnelWire } from './wire.ts';
 export interface StreamOwner {
   /** The stream has finished in both directions. */
   finished(): void;
-  /** This side aborts the stream. */
-  reset(refusal: Refusal): void;
+  /** This side aborts the stream. @param isComplete Whether it has sent all of its bytes and its `finish` before */
+  reset(refusal: Refusal, isComplete: boolean): void;
 }
 
 const FINISH = encodeFrame(FRAME.finish);
@@ -43,7 +43,7 @@ export class TunnelStream implements ByteEnd {
   abort(refusal: Refusal): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#owner.reset(refusal);
+    this.#owner.reset(refusal, this.#sentFinish);
     this.#handler?.onClosed(new StreamFailure(refusal));
   }
 

@@ -36,6 +36,8 @@ export class HeldSession {
   }
 
   async #renew(initialTtlMs: number): Promise<void> {
+    // A session without a TTL never expires.
+    if (initialTtlMs === 0) return;
     const { clock, session } = this.#client;
     const { signal } = this.#ended;
     let ttlMs = initialTtlMs;

@@ -44,6 +44,16 @@ describe('a lock', () => {
     await expect.poll(() => lost?.reason).toMatchObject({ message: 'Lock lost' });
   });
 
+  it('needs no renewal without a TTL', async () => {
+    const clock = new FakeClock();
+    await client.close();
+    client = createClient({ address: server.address, clock });
+    const lost = await new Lock(client, { key: 'k', sessionTtlMs: 0 }).acquire();
+    await clock.advance(60_000);
+    await client.kv.get('k');
+    expect(lost?.aborted).toBe(false);
+  });
+
   it('waits until the holder has released it', async () => {
     const first = new Lock(client, { key: 'k' });
     const second = new Lock(client, { key: 'k' });

@@ -12,13 +12,15 @@ const AVOIDANCE: Backoff = { firstMs: 5000, maxMs: 15_000 };
 export class SilenceDetector {
   /** Until this time the instance is picked only when no other is left. */
   avoidedUntilMs = -Infinity;
+  /** Whether a dial has also run into its timeout. Only then may calls fail over to another target, because a short pause is no outage. */
+  isConfirmed = false;
   readonly #clock: Clock;
-  readonly #onChange: () => void;
+  readonly #onChange: (hasBegun: boolean) => void;
   #misses = 0;
   #timer: Timer | undefined;
 
-  /** @param onChange Called when `avoidedUntilMs` has changed */
-  constructor(clock: Clock, onChange: () => void) {
+  /** @param onChange Called when a public field has changed, with true when a silence begins */
+  constructor(clock: Clock, onChange: (hasBegun: boolean) => void) {
     this.#clock = clock;
     this.#onChange = onChange;
   }
@@ -31,7 +33,9 @@ export class SilenceDetector {
     else this.#timer ??= this.#clock.setTimer(SILENT_AFTER_MS, () => this.missed());
     return (isConnected) => {
       // A dial that fails quickly is left to outlier detection.
-      if (isConnected || this.#clock.monotonic() - startedMs < SILENT_AFTER_MS) this.answered();
+      if (isConnected || this.#clock.monotonic() - startedMs < SILENT_AFTER_MS) return this.answered();
+      this.isConfirmed = this.#misses > 0;
+      this.#onChange(false);
     };
   }
 
@@ -40,7 +44,7 @@ export class SilenceDetector {
     const nowMs = this.#clock.monotonic();
     if (this.avoidedUntilMs > nowMs) return;
     this.avoidedUntilMs = nowMs + longestBackoffMs(AVOIDANCE, ++this.#misses);
-    this.#onChange();
+    this.#onChange(this.#misses === 1);
   }
 
   /** The instance has answered a dial or a request. */
@@ -50,6 +54,7 @@ export class SilenceDetector {
     if (this.#misses === 0) return;
     this.#misses = 0;
     this.avoidedUntilMs = -Infinity;
-    this.#onChange();
+    this.isConfirmed = false;
+    this.#onChange(false);
   }
 }

@@ -178,9 +178,13 @@ export class Cluster {
     if (known !== undefined && nowMs < known.validUntilMs) return known;
     const { tiers, primary, balancer } = this.#config;
     const tier = this.#firstTier(({ avoidedUntilMs }) => avoidedUntilMs <= nowMs) ?? tiers[0] ?? { target: primary, hosts: [] };
-    const returns = tiers.flatMap(({ hosts }) => hosts.map(({ avoidedUntilMs }) => avoidedUntilMs)).filter((atMs) => atMs > nowMs);
-    const picker = createPicker(tier.hosts, balancer, this.deps.random);
-    this.#selection = { ...tier, picker, validUntilMs: Math.min(...returns), avoidances };
+    const returns = tiers
+      .flatMap(({ hosts }) => hosts.flatMap((host) => [host.avoidedUntilMs, host.silence.avoidedUntilMs]))
+      .filter((atMs) => atMs > nowMs);
+    const answering = tier.hosts.filter(({ silence }) => silence.avoidedUntilMs <= nowMs);
+    const hosts = answering.length > 0 ? answering : tier.hosts;
+    const picker = createPicker(hosts, balancer, this.deps.random);
+    this.#selection = { ...tier, hosts, picker, validUntilMs: Math.min(...returns), avoidances };
     return this.#selection;
   }
 

@@ -36,9 +36,6 @@ export class Clusters {
   readonly #deps: ClusterDeps;
   #avoidances: Counter | undefined;
   #tiersByTarget = new Map<string, readonly Tier[]>();
-  readonly #reselect = (): void => {
-    for (const cluster of this.byNode.values()) cluster.reselect();
-  };
 
   constructor(deps: ClusterDeps) {
     this.#deps = deps;
@@ -91,8 +88,12 @@ export class Clusters {
       instance.serverName,
       instance.imported,
     ]);
-    const { clock, transport, counters } = this.#deps;
-    const host = this.hosts.get(key) ?? new Host(key, instance, protocol, transport, counters, new SilenceDetector(clock, this.#reselect));
+    const { clock, transport, counters, logger } = this.#deps;
+    const onSilence = (hasBegun: boolean): void => {
+      if (hasBegun) logger.warn('an instance does not answer', { service: host.instance.service, address: host.address });
+      for (const cluster of this.byNode.values()) cluster.reselect();
+    };
+    const host: Host = this.hosts.get(key) ?? new Host(key, instance, protocol, transport, counters, new SilenceDetector(clock, onSilence));
     host.instance = instance;
     host.connectTimeoutMs = connectTimeoutMs;
     this.hosts.set(key, host);

@@ -25,3 +25,22 @@ it('tries no further host when the time for all attempts has passed', async () =
   await harness.clock.advance(100);
   expect([await outcome, dialHost.mock.calls.length, harness.activeRequests]).toEqual([unavailable('late'), 1, 0]);
 });
+
+it('moves calls from a silent host to the others of its target, and fails over only after the connect timeout', async () => {
+  const resolver = { Failover: { '*': { Service: 'standby' } } };
+  const harness = new Harness({ protocol: 'tcp', resolver, endpoints: { api: [1, 2], standby: [9] } });
+  const dialHost: Dialer<string>['dialHost'] = (_host, timeoutMs, done) =>
+    harness.clock.setTimer(timeoutMs, () => done(unavailable('late')));
+  const dialAndGiveUp = (): void => harness.upstream.dial({ dialHost, discard: () => undefined }, () => undefined)();
+  const ports = (): number[] => harness.upstream.instances().map(({ port }) => port);
+  dialAndGiveUp();
+  await harness.clock.advance(1500);
+  expect(ports()).toEqual([expect.toBeOneOf([1, 2])]);
+  dialAndGiveUp();
+  await harness.clock.advance(1500);
+  expect(ports()).toEqual([1, 2]);
+  await harness.clock.advance(3500);
+  // Both dials have timed out, and this one is the first host's trial.
+  dialAndGiveUp();
+  expect(ports()).toEqual([9]);
+});

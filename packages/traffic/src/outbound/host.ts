@@ -48,7 +48,7 @@ export class Host implements Candidate, Destination {
 
   /** Until this time the host is picked only when no other is left. */
   get avoidedUntilMs(): number {
-    return Math.max(this.outlier.avoidedUntilMs, this.silence.avoidedUntilMs);
+    return Math.max(this.outlier.avoidedUntilMs, this.silence.isConfirmed ? this.silence.avoidedUntilMs : -Infinity);
   }
 
   get pool(): HttpPool {

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type Clock, joinHostPort, type Logger, messageOf } from '@lictor/base';
+import { resetSocket } from '@lictor/base/system';
 import { usesHttp2 } from '@lictor/mesh/internal';
 import type { Instance } from '../balancer/instance.ts';
 import type { SilenceDetector } from '../balancer/silence.ts';
@@ -147,7 +148,8 @@ export class TlsTransport implements Transport {
 
   #register({ socket, peer }: DialedPeer): void {
     const { clock, registry } = this.#deps;
-    const close = (reason: string): void => void socket.destroy(new Error(reason));
+    const close = (reason: string): void =>
+      this.#isClosed ? void socket.destroy(new Error(reason)) : resetSocket(socket, new Error(reason));
     const stream: OpenStream = { direction: 'upstream', peer, authenticatedMs: clock.now(), close };
     this.#open.add(stream);
     registry.add(stream);

@@ -6,8 +6,6 @@ import { attachSocket } from './socket.ts';
 
 /** How long a peer that does not read can delay a reset, which waits for the bytes that were written before it. */
 const FLUSH_MS = 1000;
-/** The same, when those bytes are the rest of a complete stream. */
-const COMPLETE_FLUSH_MS = 30_000;
 
 /** A TCP, TLS or Unix socket as one end of a relay. */
 export class SocketEnd implements ByteEnd {
@@ -28,7 +26,7 @@ export class SocketEnd implements ByteEnd {
     const socket = this.#socket;
     this.#handler = handler;
     attachSocket(socket, {
-      onData: (chunk) => handler.onData(chunk),
+      onData: (chunk) => (this.#isAborted ? this.#resetSoon() : handler.onData(chunk)),
       onFinish: () => handler.onFinish(),
       onClosed: (error) =>
         handler.onClosed(error ?? (socket.readableEnded && socket.writableFinished ? undefined : new Error('connection closed'))),
@@ -62,11 +60,19 @@ export class SocketEnd implements ByteEnd {
     if (!this.#isAborted) this.#socket.resume();
   }
 
-  /** An application often says why it ends a connection just before it does, and its peer should get those bytes. */
+  /**
+   * An application often says why it ends a connection just before it does, and its peer should get those bytes. The rest of a complete
+   * stream waits for a slow reader without a limit, as it would in TCP, unless that reader sends something.
+   */
   #resetAfterWrites(): void {
+    if (this.#socket.writableEnded) this.#socket.resume();
+    else this.#resetSoon();
+    this.#outbox.whenWritten(() => resetSocket(this.#socket));
+  }
+
+  #resetSoon(): void {
     const socket = this.#socket;
-    const reset = (): void => resetSocket(socket);
-    socket.pause().setTimeout(socket.writableEnded ? COMPLETE_FLUSH_MS : FLUSH_MS, reset);
-    this.#outbox.whenWritten(reset);
+    socket.pause();
+    if (socket.timeout !== FLUSH_MS) socket.setTimeout(FLUSH_MS, () => resetSocket(socket));
   }
 }

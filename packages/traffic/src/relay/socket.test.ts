@@ -68,6 +68,17 @@ describe.each(['TCP', 'Unix'])('the end of a relay on a %s socket', (transport) 
     await expect.poll(() => events).toEqual(['failed']);
   });
 
+  it('delivers a complete stream to a slow reader, although the other end has gone', async () => {
+    const { socket, peer, end, attach } = await start();
+    attach();
+    end.write(Buffer.alloc(32 * 1024 * 1024));
+    end.finish();
+    end.abort({ code: REFUSAL.reset, reason: 'gone' });
+    socket.emit('timeout');
+    await once(peer.resume(), 'end');
+    expect(peer.bytesRead).toBe(32 * 1024 * 1024);
+  });
+
   it('has keep-alive probes that outlast an outage of two minutes', async () => {
     const { socket, attach } = await start();
     const setKeepAlive = vi.spyOn(socket, 'setKeepAlive');

@@ -93,11 +93,11 @@ export function plainSocketOf(socket: TLSSocket & { readonly _parent?: Socket | 
  * Closes a socket with a TCP reset, also below TLS, so that the peer does not mistake a truncated stream for a complete one. A Unix socket
  * has no reset, and is closed normally. Node's `resetAndDestroy` throws for both.
  */
-export function resetSocket(socket: Duplex): void {
+export function resetSocket(socket: Duplex, error?: Error): void {
   const handle = tcpHandleOf(socket);
   // A stream that has been written to its end is not truncated. Node also never closes a socket that is reset during its shutdown.
   if (handle !== undefined && !isShutDown(socket)) handle.close = handle.reset;
-  socket.destroy();
+  socket.destroy(error);
 }
 
 /** Whether the kernel has dropped a TCP connection that this side still writes to, after a reset or unanswered keep-alive probes. */

@@ -1,4 +1,5 @@
 import type { Server, Socket } from 'node:net';
+import { resetSocket } from '@lictor/base/system';
 import {
   type Admission,
   type AuthenticatedPeer,
@@ -80,8 +81,9 @@ export class Acceptor {
     }
     const close = (reason: string): void => {
       const { remoteAddress = '' } = socket;
-      socket.destroy();
-      if (!runtime.isClosed) this.#emit('refused', reason, remoteAddress);
+      if (runtime.isClosed) return void socket.destroy();
+      resetSocket(socket);
+      this.#emit('refused', reason, remoteAddress);
     };
     const stream: OpenStream = { direction: 'inbound', peer, isHttp, authenticatedMs: clock.now(), close };
     runtime.registry.add(stream);
@@ -90,11 +92,11 @@ export class Acceptor {
     prepareSocket(socket);
     // A caller's TCP proxy offers no `h2` in ALPN, and Node refuses HTTP/2 on a connection that has not negotiated it.
     if (this.#isHttp2) socket.alpnProtocol = 'h2';
-    // While an HTTP server waits for the admission frame to be sent, its caller may leave without a request.
-    if (this.#protocol !== 'tcp') return connection.accept(() => (socket.readable ? this.#emit('connection', socket) : socket.destroy()));
-    // A TCP server gets the socket at once, because it would miss the `end` of a caller that only wants to read.
-    connection.accept();
-    this.#emit('connection', socket);
+    const release = holdBackEnd(socket);
+    connection.accept(() => {
+      release();
+      if (!socket.destroyed) this.#emit('connection', socket);
+    });
   }
 
   /** Counts a connection as observed traffic. One that is admitted to an HTTP server is left out, because its requests are counted. */
@@ -119,4 +121,16 @@ export class Acceptor {
     connection.refuse(refusal);
     this.#emit('refused', refusal.reason, remoteAddress);
   }
+}
+
+/**
+ * Keeps a socket from emitting `end` until the returned function is called. A caller can half-close as soon as it is admitted, before the
+ * server has listeners on the socket, and Node then emits the event from a `read(0)` of its own, even on a paused socket.
+ */
+function holdBackEnd(socket: Socket): () => void {
+  socket.read = () => null;
+  return () => {
+    Reflect.deleteProperty(socket, 'read');
+    socket.read(0);
+  };
 }
