@@ -1,6 +1,6 @@
 import { runToEnd, seededRandom } from '@lictor/base';
 import type { MeshEndpoint, ProxySnapshot } from '@lictor/protocol/internal';
-import { TEST_SEED } from '@lictor/test-kit';
+import { FIRST_SEED } from '@lictor/test-kit';
 import { expect, it } from 'vitest';
 import { ResourceEncoder } from './ads/encoder.ts';
 import { readSnapshot, SCENARIO_NAMES } from './testing/scenarios.ts';
@@ -8,7 +8,7 @@ import { translateSnapshot, type Translation, updateTranslation } from './transl
 
 const PLACEHOLDERS = { ports: Array.from({ length: 10 }, (_, at) => 23_450 + at), folder: '/etc/scenario', peerClusterId: 'peer' };
 const ENVIRONMENT = { envoyVersion: '1.40.0', discoversFilters: true, trafficLog: { cluster: 'local_agent', name: 'log' } };
-const random = seededRandom(TEST_SEED);
+const random = seededRandom(FIRST_SEED);
 const pick = <T>(items: readonly T[]): T => items[Math.floor(random.float() * items.length)]!;
 
 const SNAPSHOTS = new Map(SCENARIO_NAMES.map((name) => [name, readSnapshot(name, PLACEHOLDERS)]));
