@@ -32,7 +32,8 @@ const PAGES: Readonly<Record<string, readonly Paste[]>> = {
     { terminal: 'second', shows: [/Intention deleted\./, /^api answers \/again\r?$/m] },
     { terminal: 'second', shows: [/^api answers \/orders\r?$/m, /Matched L7 intention/] },
     { terminal: 'second', shows: [/passing/] },
-    { terminal: 'second', shows: [/"Output": .*refused/i, /HTTP\/1\.1 503/] },
+    // A check that is in flight when the service is killed sees a reset or an EOF instead of a refusal.
+    { terminal: 'second', shows: [/"Output": "Get .*8181\/health\\": \w/, /HTTP\/1\.1 503/] },
     { terminal: 'second', shows: [] },
   ],
   'docs/acl.md': [
