@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import * as https from 'node:https';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -120,5 +120,13 @@ describe.each(PROXIES)('a terminating gateway, with %s proxies', (kind) => {
     await expect.poll(() => ask(ports.secure)).toMatchObject({ text: 'secret' });
     await link({ Name: 'secure', CAFile, CertFile, KeyFile, SNI: 'other.example' });
     await expect.poll(() => ask(ports.secure)).toMatchObject({ status: 503 });
+  });
+
+  it.runIf(kind === 'built-in')('uses a TLS file that appears after the service was linked', async () => {
+    const file = (name: string): string => join(mesh.agent.folder, name);
+    await link({ Name: 'secure', CAFile: file('late'), CertFile: file('cert'), KeyFile: file('key'), SNI: 'secure.example' });
+    await expect.poll(async () => (await ask(ports.secure)).text).toContain('TLS files are unusable');
+    copyFileSync(file('ca'), file('late'));
+    await expect.poll(() => ask(ports.secure)).toMatchObject({ text: 'secret' });
   });
 });

@@ -33,8 +33,11 @@ export class TerminatingGateway implements Gateway {
     return { listeners: this.#router.listenersAt(Addresses), problems: [...new Set(targets.values().flatMap(({ problems }) => problems))] };
   }
 
-  tick(): void {
-    for (const linked of this.#router.targets.values()) linked.inbound.tick();
+  tick(replan: () => void): void {
+    const services = [...this.#router.targets.values()];
+    for (const linked of services) linked.inbound.tick();
+    // No snapshot announces that a missing or half-written TLS file has become usable.
+    if (services.some(({ problems }) => problems.length > 0)) replan();
   }
 
   close(): void {
