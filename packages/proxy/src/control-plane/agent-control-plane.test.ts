@@ -131,6 +131,14 @@ describe('the control plane on the HTTP API', () => {
     expect(value.defaultAllow).toBe(allowed);
   });
 
+  it.each([429, 500])('does not take a response with status %d for an unset default_intention_policy', async (status) => {
+    const read = createAgentControlPlane(client).readIntentions('socat');
+    replies.set(MATCH, { body: { socat: [] } }).set('/v1/agent/self', { status, body: 'try again' });
+    await expect(read(undefined, signal)).rejects.toThrow('try again');
+    replies.set('/v1/agent/self', { body: { DebugConfig: { DefaultIntentionPolicy: 'deny' } } });
+    expect((await read(undefined, signal)).value.defaultAllow).toBe(false);
+  });
+
   it('detects changes by the content when an answer has no index', async () => {
     replies.set(MATCH, { body: { socat: [] } });
     const read = createAgentControlPlane(client).readIntentions('socat');

@@ -138,8 +138,7 @@ function readIntentions(client: LictorClient, destination: string, allowsByDefau
  * 3. The agent's ACL settings, because Consul before 1.10 sends no such header.
  */
 function defaultPolicyOf(client: LictorClient): DefaultPolicy {
-  // A policy is empty when it is not set or the token may not read it. The agent is asked again only when it has not answered.
-  const unknown = { intentions: '', acl: '' };
+  // A policy is empty when it is not set or the token may not read it.
   const configured = lazyPromise(async () => {
     try {
       const { DebugConfig: config } = await client.agent.self();
@@ -147,12 +146,13 @@ function defaultPolicyOf(client: LictorClient): DefaultPolicy {
       const acl = config['ACLsEnabled'] === false ? 'allow' : config['ACLDefaultPolicy'];
       return { intentions: typeof intentions === 'string' ? intentions : '', acl: typeof acl === 'string' ? acl : '' };
     } catch (error) {
-      if (error instanceof ApiError) return unknown;
+      // A temporary failure fails the read, because the ACL default policy might allow what the unknown policy denies.
+      if (error instanceof ApiError && error.status < 500 && error.status !== 429) return { intentions: '', acl: '' };
       throw error;
     }
   });
   return async (aclPolicy) => {
-    const { intentions, acl } = await configured().catch(() => unknown);
+    const { intentions, acl } = await configured();
     return (intentions || aclPolicy || acl) === 'allow';
   };
 }
