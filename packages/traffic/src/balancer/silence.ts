@@ -34,7 +34,8 @@ export class SilenceDetector {
     return (isConnected) => {
       // A dial that fails quickly is left to outlier detection.
       if (isConnected || this.#clock.monotonic() - startedMs < SILENT_AFTER_MS) return this.answered();
-      this.isConfirmed = this.#misses > 0;
+      if (this.isConfirmed || this.#misses === 0) return;
+      this.isConfirmed = true;
       this.#onChange(false);
     };
   }

@@ -62,7 +62,8 @@ export function attachSocket(socket: Duplex, handler: SocketHandler): void {
 function watchHalfClosed(socket: Socket): void {
   const closeIfReset = (): unknown => isReset(socket) && socket.destroy(new Error('connection reset by peer'));
   closeIfReset();
-  if (socket.writableFinished) return;
+  // A socket that already has a timeout is about to be reset by its owner.
+  if (socket.writableFinished || socket.timeout) return;
   socket.setTimeout(HALF_CLOSED_IDLE_MS).on('timeout', () => {
     closeIfReset();
     // An empty write sends nothing, and fails on a Unix socket whose peer has closed. It also starts the timeout again.
