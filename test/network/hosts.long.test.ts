@@ -87,6 +87,13 @@ describe.skipIf(!canUseNamespaces() || missingPrograms('curl', 'nsenter').length
     for (const name of ['localhost', 'db']) await expect.poll(() => outputsOf(name)).toEqual(reached);
   });
 
+  it('a fast IPv6 answer does not cut off a slow IPv4 answer', async () => {
+    const host = await Host.boot();
+    await Promise.all([host.startNameServer('127.0.0.1', 'fd00::99'), host.startAgent('-dev')]);
+    await host.register('check', { Name: 'slow', TCP: 'slow.corp.test:8500', Interval: '1s', Timeout: '30s' });
+    await expect.poll(() => host.curl('localhost:8500/v1/agent/checks')).toContain('Success');
+  });
+
   it('sidecars use the last known addresses while the name server is silent', async () => {
     const host = await Host.boot();
     const [nameServer] = await Promise.all([host.startNameServer('127.0.0.1'), host.startAgent('-dev')]);

@@ -1,9 +1,10 @@
 // Answers for every name in corp.test with the addresses in the arguments. Names that begin with `silent` get no answer, and neither does
-// any other name after a line has arrived on standard input.
+// any other name after a line has arrived on standard input. Names that begin with `slow` get their IPv4 answer late.
 import { createSocket } from 'node:dgram';
 
 const HEADER_BYTES = 12;
 const NXDOMAIN = 3;
+const SLOW_MS = 700;
 const ADDRESS_BYTES_BY_TYPE: Readonly<Record<number, number>> = { 1: 4, 28: 16 };
 
 const addresses = process.argv.slice(2).map(bytesOf);
@@ -20,7 +21,8 @@ socket.on('message', (query, from) => {
   const found = addresses.filter(({ length }) => exists && length === ADDRESS_BYTES_BY_TYPE[type]);
   const header = [...query.subarray(0, 2), 0x81, 0x80 | (exists ? 0 : NXDOMAIN), 0, 1, 0, found.length, 0, 0, 0, 0];
   const records = found.flatMap((bytes) => [0xc0, HEADER_BYTES, 0, type, 0, 1, 0, 0, 0, 0, 0, bytes.length, ...bytes]);
-  socket.send(Buffer.from([...header, ...question, ...records]), from.port, from.address);
+  const send = (): void => socket.send(Buffer.from([...header, ...question, ...records]), from.port, from.address);
+  setTimeout(send, name.startsWith('slow') && type === 1 ? SLOW_MS : 0);
 });
 
 /** Takes IPv4 addresses, and IPv6 addresses such as `fd00::1`. */

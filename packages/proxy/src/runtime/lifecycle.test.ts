@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { freePort } from '@lictor/base/system';
-import { freePorts } from '@lictor/base/testing';
+import { FakeClock, freePorts } from '@lictor/base/testing';
 import { connectProxyConfig, decode } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -109,6 +109,17 @@ describe('an address that is in use', () => {
     await logged(log, 'failed to start upstream', 'EADDRINUSE');
     expect((await new TestClient(free).send('a').finish().closed()).text).toBe('a');
     taken.close();
+  });
+
+  it('is taken over by an upstream 100 ms after it has become free', async () => {
+    const [port, clock] = [await freePort(), new FakeClock(Date.now())];
+    const taken = createServer().listen(port, '127.0.0.1');
+    await once(taken, 'listening');
+    const { log } = await harness.start('web', { upstreams: [upstreamTo('db', port)] }, {}, { clock });
+    await logged(log, 'failed to start upstream', 'EADDRINUSE');
+    await once(taken.close(), 'close');
+    await clock.advance(100);
+    await expect.poll(() => once(connect(port, '127.0.0.1').end().on('error', () => undefined), 'connect')).toEqual([]);
   });
 });
 

@@ -23,8 +23,10 @@ interface RunningUpstream {
 }
 
 const PREPARED_QUERY = 'prepared_query';
-/** Delay before a listener whose address was in use is opened again. */
-/** The address is usually held by a draining predecessor, and the application's calls are refused from its exit until the next attempt. */
+/**
+ * The delay before a listener whose address was in use is opened again. The address is usually held by a draining predecessor, and the
+ * application's calls are refused from its exit until the next attempt.
+ */
 const RETRY_LISTEN_MS = 100;
 
 /** Opens and closes the upstream listeners, and keeps each one routed to its destination's current protocol and instances. */
