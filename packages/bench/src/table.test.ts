@@ -19,7 +19,7 @@ describe('a row of the table', () => {
   it('shows values, their ratio, the goal and what a request costs, after the warm-up and at first', () => {
     expect(formatRow(result)).toBe(
       '| KV GET | 63,800 req/s | 37,700 req/s | Consul 1.21.5 | 1.69x | 1.3x | yes | 1.23 / 4 ms | 14.7 / 41.2 us ' +
-        '| 30,000 / 36,000 req/s | 5 / 6 ms | 40 / 42 us | 9 us | - |',
+        '| 30,000 / 36,000 req/s | 5 / 6 ms | 40 / 42 us | 9 us | - | - | - |',
     );
   });
 

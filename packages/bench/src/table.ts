@@ -18,6 +18,8 @@ const COLUMNS: Readonly<Record<string, (result: RowResult) => string>> = {
   'processor time at first': (result) => formatFigures(first(result, 'processorUs'), 'us'),
   client: (result) => formatFigures(warm(result, 'clientUs'), 'us'),
   'bare relay': ({ row, floor }) => formatFigures([floor?.value], row.unit),
+  'p99 of the relay': ({ floor }) => formatFigures([floor?.p99Ms], 'ms'),
+  'processor time of the relay': ({ floor }) => formatFigures([floor?.processorUs], 'us'),
 };
 
 export const TABLE_HEAD = tableHead(Object.keys(COLUMNS));

@@ -2,38 +2,35 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Caller } from '../load/callers.ts';
+import { oneAtATime } from '@lictor/base';
+import type { Caller, CreateCaller } from '../load/callers.ts';
 import { OpenLoop } from '../load/open-loop.ts';
 import { GRPC, GRPC_CALL, type SizedProtocol, TCP, withResponsesOf } from '../load/protocols.ts';
-import type { Sample } from '../load/sample.ts';
+import type { Load, Sample } from '../load/sample.ts';
 import type { Goal, Row } from '../row.ts';
 import { DevAgent } from '../targets/agent.ts';
 import type { Scope } from '../targets/scope.ts';
 import { createProxy, registerService, type Sidecars, startDestination, startSidecars, untilReachable } from '../targets/sidecars.ts';
 import type { Target } from '../targets/target.ts';
-import { costRow, type Figure, sharedRows } from './define.ts';
+import { costRow, sharedRows } from './define.ts';
 
 const RESPONSE_BYTES = 2048;
 const COLD_MS = 5000;
 const WARM_MS = 10_000;
-/** Between the cold and the warm load, this one gives the sidecars as many requests as they get in a minute at 200 a second. */
-const WARM_UP = { perSecond: 3000, durationMs: 4000 };
+/** Before the warm rounds, the sidecars get as many requests as in 45 s at 200 a second. A higher rate would warm up lanes instead. */
+const WARM_UP = { perSecond: 1000, durationMs: 9000 };
 const OPEN_CONNECTIONS = 10_000;
 const OUTAGE = { durationMs: 40_000, intervalMs: 20, deadlineMs: 1000 };
 
 const PEERS = { peer: 'envoy', hasFloor: true } as const;
 const LEVEL: Goal = { ratio: 1 };
-const WITHIN_15_PERCENT: Goal = { ratio: 1 / 1.15 };
+const WITHIN_15_PERCENT: Goal = { processorRatio: 1 / 1.15 };
 const UNMETERED = { processorMs: () => 0 };
-
-type Phases = Readonly<Record<'cold' | 'warm', Sample>>;
 
 /** Measurements of two sidecars that are mostly idle, so that every request has to wake them. */
 export const ordinaryLoadRows: readonly Row[] = [
   ...[200, 1000].flatMap((perSecond) => (['tcp', 'http', 'http2'] as const).flatMap((name) => latencyRows(name, perSecond))),
-  ...sharedRows('ordinary load: tcp, 256 KiB,', PEERS, measurePhases(withResponsesOf('tcp', 256 * 1024), 200), [
-    ['CPU time', 'us', ({ warm }) => Number(warm.processorUs), WITHIN_15_PERCENT],
-  ]),
+  warmRow('tcp, 200/s, 256 KiB', withResponsesOf('tcp', 256 * 1024), 200, WITHIN_15_PERCENT),
   ...sharedRows('ordinary load: tcp, many open connections,', { ...PEERS, rounds: 1 }, measureOpenConnections, [
     ['memory of one', 'KiB', ({ kibEach }) => kibEach, LEVEL],
     ['p99', 'ms', ({ p99Ms }) => Number(p99Ms)],
@@ -46,34 +43,37 @@ export const ordinaryLoadRows: readonly Row[] = [
 ];
 
 function latencyRows(name: SizedProtocol['name'], perSecond: number): Row[] {
-  const figures: Figure<Phases>[] = [
-    ['cold p99', 'ms', ({ cold }) => Number(cold.p99Ms), { ratio: 0.5 }],
-    ['p50', 'ms', ({ warm }) => warm.value, LEVEL],
-    ['p99', 'ms', ({ warm }) => Number(warm.p99Ms), LEVEL],
-    ['CPU time', 'us', ({ warm }) => Number(warm.processorUs), WITHIN_15_PERCENT],
-  ];
-  return sharedRows(
-    `ordinary load: ${name}, ${perSecond}/s,`,
-    PEERS,
-    measurePhases(withResponsesOf(name, RESPONSE_BYTES), perSecond),
-    figures,
-  );
+  const protocol = withResponsesOf(name, RESPONSE_BYTES);
+  const load = `${name}, ${perSecond}/s`;
+  return [coldRow(load, protocol, perSecond), warmRow(load, protocol, perSecond, { ...LEVEL, ...WITHIN_15_PERCENT })];
 }
 
-function measurePhases(protocol: SizedProtocol, perSecond: number): (target: Target, scope: Scope) => Promise<Phases> {
-  return async (target, scope) => {
+function coldRow(load: string, protocol: SizedProtocol, perSecond: number): Row {
+  const measure = async (target: Target, scope: Scope): Promise<number> => {
     // The client and the application warm up first, so that only the sidecars are cold.
     await protocol.load(await scope.listen(protocol.createApplication()), { callers: 8, program: UNMETERED })(scope.timed(300));
     const sidecars = await startSidecars(target, scope, [protocol]);
     using loop = new OpenLoop(protocol.callersOf(sidecars.port));
-    const cold = await loop.load(perSecond, sidecars)(scope.timed(COLD_MS));
-    return { cold, warm: await measureWarm(loop, perSecond, sidecars, scope) };
+    return Number((await loop.load(perSecond, sidecars)(scope.timed(COLD_MS))).p99Ms);
   };
+  return { ...PEERS, ...costRow(`ordinary load: cold p99, ${load}`, 'ms', { ratio: 0.5 }, measure) };
 }
 
-async function measureWarm(loop: OpenLoop, perSecond: number, sidecars: Sidecars, scope: Scope): Promise<Sample> {
+/** All programs run at once and take short turns, because a shared host's speed changes more in a minute than the programs differ. */
+function warmRow(load: string, protocol: SizedProtocol, perSecond: number, goal: Goal): Row {
+  const inTurn = oneAtATime();
+  const start = async (target: Target, scope: Scope): Promise<Load> => {
+    const sidecars = await startSidecars(target, scope, [protocol]);
+    return inTurn(() => warmUp(protocol.callersOf(sidecars.port), perSecond, sidecars, scope));
+  };
+  return { ...PEERS, name: `ordinary load: warm p50, ${load}`, unit: 'ms', better: 'less', goal, start };
+}
+
+async function warmUp(createCaller: CreateCaller, perSecond: number, sidecars: Sidecars, scope: Scope): Promise<Load> {
+  const loop = new OpenLoop(createCaller);
+  scope.defer(() => loop[Symbol.dispose]());
   await loop.load(WARM_UP.perSecond, sidecars)(scope.timed(WARM_UP.durationMs));
-  return loop.load(perSecond, sidecars)(scope.timed(WARM_MS));
+  return loop.load(perSecond, sidecars);
 }
 
 /** Each connection carries one request, and then stays open while others carry the load. */
@@ -93,8 +93,8 @@ async function measureOpenConnections(target: Target, scope: Scope): Promise<Sam
       callers.at(-1)?.call();
     });
   while (callers.length < count) await Promise.all([open(), open()]);
-  using loop = new OpenLoop(createCaller);
-  const sample = await measureWarm(loop, 200, sidecars, scope);
+  const load = await warmUp(createCaller, 200, sidecars, scope);
+  const sample = await load(scope.timed(WARM_MS));
   return { ...sample, kibEach: ((sidecars.rssMib() - beforeMib) * 1024) / callers.length };
 }
 
