@@ -35,7 +35,7 @@ export class SocketEnd implements ByteEnd {
 
   write(chunk: Buffer): boolean {
     this.#hasWritten = true;
-    return this.#isAborted || this.#outbox.write(chunk);
+    return this.#isAborted || this.#outbox.writeAlone(chunk);
   }
 
   finish(): void {
