@@ -1,5 +1,12 @@
 # What `run` and `deep` share. A run consists of parts, ends at the first that fails, and prints `N passed, N failed, N skipped` last.
+# An argument names the only part to run, after the parts that all others need.
 set -uo pipefail
+only=${1:-}
+names=$(grep -oE '\b(part|beside) "[^"]+"' "$0" | cut -d'"' -f2)
+if [ -n "$only" ] && ! grep -qxF -- "$only" <<<"$names"; then
+  printf 'There is no part "%s". The parts are:\n%s\n' "$only" "$names" >&2
+  exit 2
+fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 export CI=true
 
@@ -17,6 +24,7 @@ trap 'kill $(cat "$log/dockerd.pid" 2>/dev/null) 2>/dev/null; rm -rf "$log"' EXI
 # record NAME COMMAND...: runs COMMAND, and notes its duration and its closing counts. A command without such counts is one check.
 record() {
   local name=$1 started=$SECONDS out status counts
+  case $name in "${only:-$name}" | programs | 'types and build') ;; *) return ;; esac
   shift
   out=$(mktemp -p "$log")
   echo "=== $name"
