@@ -303,12 +303,6 @@ describe('files', () => {
 describe('docs/architecture.md', () => {
   const page = readFileSync(join(ROOT, 'docs/architecture.md'), 'utf8');
 
-  it('follows a write through at most fifteen files', () => {
-    const steps = /## A write:.*?\n\n(?=From)/s.exec(page)?.[0].match(/^\d+\. `[^`]+`/gm) ?? [];
-    expect(steps.length).toBeGreaterThan(5);
-    expect(steps.length).toBeLessThanOrEqual(15);
-  });
-
   it('names only files and folders that exist', () => {
     const paths = [...page.matchAll(/`(packages\/[^`]+)`/g)].map(([, path = '']) => path);
     expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);

@@ -10,6 +10,8 @@ const RELATIVE_IMPORT = /from '(\.\.?\/[^']+)'/g;
 /** Builds before a run of vitest whose tests need that, and ends each run with the line `N passed, N failed, N skipped`. */
 export default class TestReporter {
   #isWatching = false;
+  /** The reasons that `requires` of the test kit has given for skipping tests. */
+  #skipReasons = new Set();
 
   onInit({ config }) {
     this.#isWatching = config.watch;
@@ -25,7 +27,13 @@ export default class TestReporter {
     if (status !== 0 && !this.#isWatching) process.exit(1);
   }
 
+  onUserConsoleLog({ content }) {
+    for (const [line] of content.matchAll(/^skipped: needs .*/gm)) this.#skipReasons.add(line);
+  }
+
   onTestRunEnd(modules, errors, reason) {
+    for (const line of this.#skipReasons) process.stdout.write(`${line}\n`);
+    this.#skipReasons.clear();
     const counts = { passed: 0, failed: 0, skipped: 0, pending: 0 };
     for (const module of modules) for (const test of module.children.allTests()) counts[test.result().state]++;
     // A file that cannot be loaded, or an error outside the tests, has no failed test of its own.

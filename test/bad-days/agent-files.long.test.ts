@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import { answerOf } from './support/observe.ts';
@@ -9,7 +10,7 @@ import { CAN_MOUNT, SmallDisk } from './support/small-disk.ts';
 
 const newKey = (): string => randomBytes(32).toString('base64');
 
-it.runIf(CAN_MOUNT || process.env['CI'] === 'true')(
+it.runIf(requires('root, to mount small disks', CAN_MOUNT))(
   'a client agent serves on a full disk, starts on it, and writes its files again later',
   async () => {
     const acl = '-hcl=acl { enabled = true default_policy = "allow" enable_token_persistence = true }';

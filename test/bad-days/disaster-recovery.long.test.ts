@@ -1,4 +1,5 @@
 /** Causes each symptom of docs/disaster-recovery.md, and recovers by the page's blocks. test/release runs "A lost quorum" under systemd. */
+import { requires } from '@lictor/test-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { canUseNamespaces } from '../cluster/support/namespaces.ts';
 import { type Block, blocksOf, linesOf, matcherOf } from '../support/paste.ts';
@@ -9,7 +10,8 @@ import type { Machine } from './support/machine.ts';
 const PAGE = 'docs/disaster-recovery.md';
 /** With this prefix, a certificate for one day ends in ten seconds. */
 const ALMOST_A_DAY_AGO = 'LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketimeMT.so.1) FAKETIME=-86390';
-const canRun = missingPrograms('curl', 'jq', 'openssl', 'socat').length === 0 && (canUseNamespaces() || process.env['CI'] === 'true');
+const canRun =
+  missingPrograms('curl', 'jq', 'openssl', 'socat').length === 0 && requires('root, for network namespaces', canUseNamespaces());
 
 describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
   let cluster: InstalledCluster;

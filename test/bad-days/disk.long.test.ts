@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
@@ -17,7 +18,7 @@ const SNAPSHOTS = '-hcl=raft_snapshot_threshold = 100 raft_snapshot_interval = "
 const FULL = 'cannot write its Raft log: its disk is full (ENOSPC)';
 const PATIENT = { timeout: 40_000, interval: 100 };
 
-describe.runIf(CAN_MOUNT || process.env['CI'] === 'true')('three servers on small disks (needs root)', () => {
+describe.runIf(requires('root, to mount small disks', CAN_MOUNT))('three servers on small disks (needs root)', () => {
   let cluster: TestCluster;
   const disks = new Map<ClusterServer, SmallDisk>();
   const diskOf = (server: ClusterServer): SmallDisk => disks.get(server) ?? expect.unreachable();

@@ -1,14 +1,16 @@
-import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { startLiveAgent } from '@lictor/cli/internal/testing';
-import { IS_DEEP } from '@lictor/test-kit';
+import { IS_DEEP, requires } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
 import { blocksOf } from '../support/paste.ts';
 import { ROOT, run } from '../support/process.ts';
 
+const isRepository = requires('a git repository', existsSync(join(ROOT, '.git')));
+
 /** Follows "Install" of the README and "Libraries" of docs/install.md in a clone of the last commit. npm's global folder is a temporary one. */
-it('the manual installs a command and packages that work without the clone', async () => {
+it.runIf(isRepository)('the manual installs a command and packages that work without the clone', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [clone, shop, prefix] = [join(folder, 'lictor'), join(folder, 'shop'), join(folder, 'global')];

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { describe, it } from 'vitest';
 import { createSandbox } from '../support/paste.ts';
 import { ENVOY } from '../traffic/support/mesh.ts';
 import { canFollow, Guide } from './guide.ts';
 
-const isRoot = process.getuid?.() === 0;
-if (!isRoot && process.env['CI'] === 'true') throw new Error("CI must run as root for Nomad's bridge mode");
-if (!isRoot) process.stderr.write("skipped: Nomad's bridge mode needs root\n");
+const isRoot = requires("root, for Nomad's bridge mode", process.getuid?.() === 0);
 
 /** The machine's cgroups cannot be unmounted in a sandbox's user namespace. So Nomad takes only its folder, and runs as the real root. */
 const NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];

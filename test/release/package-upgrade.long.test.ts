@@ -4,7 +4,7 @@ import { IS_DEEP } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
 import { blocksOf } from '../support/paste.ts';
 import { RELEASES } from '../surface/lists.ts';
-import { earlierProgram } from '../upgrade/support/earlier-program.ts';
+import { earlierProgram, hasHistory } from '../upgrade/support/earlier-program.ts';
 import { packDeb, VERSION } from './support/debs.ts';
 import { canRunMachines, Machines } from './support/machines.ts';
 
@@ -20,7 +20,7 @@ const CONFIG = JSON.stringify({
 });
 const MAIN_PID = 'systemctl show --property=MainPID lictor';
 
-it.runIf(IS_DEEP && canRunMachines())('the package upgrades running servers of the last release', async () => {
+it.runIf(IS_DEEP && canRunMachines() && hasHistory())('the package upgrades running servers of the last release', async () => {
   const machines = new Machines();
   onTestFinished(() => machines.close());
   packDeb(join(machines.artifacts, 'old'), join(await earlierProgram(RELEASES.at(-1) ?? ''), '../../../..'));

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { requires } from '@lictor/test-kit';
 import { expect, onTestFinished } from 'vitest';
 import { LICTOR, missingPrograms, ROOT, TerminalProcess, until } from './process.ts';
 
@@ -67,10 +68,7 @@ export function canPaste(...programs: readonly string[]): boolean {
 }
 
 function hasOwnNetworks(): boolean {
-  const isAble = process.platform === 'linux' && spawnSync('unshare', ['-rn', 'true']).status === 0;
-  if (!isAble && process.env['CI'] === 'true') throw new Error('CI must be able to make network namespaces (unshare -rn)');
-  if (!isAble) process.stderr.write('skipped: no network namespaces here\n');
-  return isAble;
+  return requires('network namespaces (unshare -rn)', spawnSync('unshare', ['-rn', 'true']).status === 0);
 }
 
 /** Creates a sandbox. Its folder is removed and its processes are killed when the test ends. */

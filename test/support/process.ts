@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import { TestProcess, type TestProcessOptions } from '@lictor/test-kit';
+import { requires, TestProcess, type TestProcessOptions } from '@lictor/test-kit';
 
 export { freePortRange, freePorts } from '@lictor/base/testing';
 export { type Finished, run, TestProcess, until } from '@lictor/test-kit';
@@ -39,8 +39,6 @@ export function sidecarPortsFlag({ min, max }: PortRange): string {
 
 /** Returns which programs are not installed and prints the reason to skip a test. In CI a missing program is an error. */
 export function missingPrograms(...names: readonly string[]): string[] {
-  const missing = names.filter((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
-  if (missing.length > 0 && process.env['CI'] === 'true') throw new Error(`CI must have ${missing.join(', ')} (.ci/install-packages)`);
-  if (missing.length > 0) process.stderr.write(`skipped: not installed here: ${missing.join(', ')}\n`);
-  return missing;
+  const isInstalled = (name: string): boolean => spawnSync('sh', ['-c', `command -v ${name}`]).status === 0;
+  return names.filter((name) => !requires(`${name} (.ci/install-packages, scripts/fetch-programs.sh)`, isInstalled(name)));
 }

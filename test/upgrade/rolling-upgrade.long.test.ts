@@ -11,7 +11,7 @@ import { Sample } from '../stored/sample.ts';
 import { LICTOR, until } from '../support/process.ts';
 import { type Release, RELEASES } from '../surface/lists.ts';
 import { expectDoctorCopesWith } from './support/doctor.ts';
-import { earlierProgram } from './support/earlier-program.ts';
+import { earlierProgram, hasHistory } from './support/earlier-program.ts';
 import { readEveryKind } from './support/reads.ts';
 import { restoreSnapshot, saveSnapshot, statesAtOneIndex } from './support/replicated-state.ts';
 import { writeEveryKind } from './support/writes.ts';
@@ -82,7 +82,7 @@ describe('the program of an earlier commit', () => {
   });
 });
 
-describe.each(sampleOf(RELEASES, 1))('a cluster of release %s that is upgraded server by server', (release) => {
+describe.runIf(hasHistory()).each(sampleOf(RELEASES, 1))('a cluster of release %s that is upgraded server by server', (release) => {
   const difference = DIFFERENCES[release];
   let sample: Sample;
   let old: string;
@@ -286,7 +286,7 @@ describe.each(sampleOf(RELEASES, 1))('a cluster of release %s that is upgraded s
 });
 
 // It is in this file because two files would build the same release at the same time.
-describe('lictor doctor beside a release that has no doctor', () => {
+describe.runIf(hasHistory())('lictor doctor beside a release that has no doctor', () => {
   it('finds the older version, and says what it cannot check', { timeout: BUILD_MS }, async () => {
     await expectDoctorCopesWith(await earlierProgram('59c8247d'));
   });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { freePorts } from '@lictor/base/testing';
-import { aclFlag, AGENT_PORTS, MANAGEMENT_TOKEN, portFlags, TestProcess, until } from '@lictor/test-kit';
+import { aclFlag, AGENT_PORTS, MANAGEMENT_TOKEN, portFlags, requires, TestProcess, until } from '@lictor/test-kit';
 import { exchange } from './replay/exchange.ts';
 
 /** The command that runs Lictor's sources. */
@@ -32,10 +32,7 @@ export function findConsul(): string | undefined {
     if (!existsSync(named)) throw new Error(`LICTOR_CONSUL names no file: ${named}`);
     return named;
   }
-  if (existsSync(FETCHED_CONSUL)) return FETCHED_CONSUL;
-  if (process.env['CI'] === 'true') throw new Error('CI must have the real Consul: scripts/fetch-consul.sh');
-  process.stderr.write('skipped: no real Consul here: scripts/fetch-consul.sh fetches it, LICTOR_CONSUL names another\n');
-  return undefined;
+  return requires('Consul (scripts/fetch-consul.sh, or LICTOR_CONSUL)', existsSync(FETCHED_CONSUL)) ? FETCHED_CONSUL : undefined;
 }
 
 /** @param aclSettings enables ACLs, with these further settings of the `acl` block */

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { requires } from './requires.ts';
 
 /** One listener of an Envoy that carries HTTP or TCP as a sidecar does. All addresses are on loopback. */
 export interface EnvoySidecar {
@@ -16,9 +17,7 @@ export interface EnvoySidecar {
 /** The Envoy in `LICTOR_ENVOY`, or the one of scripts/fetch-envoy.sh. @throws Error in CI when there is none */
 export function findEnvoy(): string | undefined {
   const path = process.env['LICTOR_ENVOY'] ?? resolve(import.meta.dirname, '../../../node_modules/.cache/envoy/envoy');
-  if (existsSync(path)) return path;
-  if (process.env['CI'] === 'true') throw new Error('CI must have Envoy (scripts/fetch-envoy.sh)');
-  return undefined;
+  return requires('Envoy (scripts/fetch-envoy.sh, or LICTOR_ENVOY)', existsSync(path)) ? path : undefined;
 }
 
 /** Envoy's arguments for a static configuration, which has no filter for intentions. */

@@ -7,6 +7,7 @@ export { type MutantOptions, Mutants, type PlantedBug, plant } from './mutants.t
 export { type ProcessStats, processTreeCpuMs, readProcessStats } from './process-stats.ts';
 export { Program, type ProgramPlan } from './program.ts';
 export { median, print, quantile, tableHead, tableRow } from './report.ts';
+export { requires } from './requires.ts';
 export { SeedSearch, type SeedSearchOptions } from './seed-search.ts';
 export { type Finished, run, type RunOptions, TestProcess, type TestProcessOptions } from './test-process.ts';
 export { runTranscript, runTranscriptFile, type TranscriptCommands } from './transcript.ts';

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { ROOT } from '../../support/process.ts';
 
 const IMAGE = 'lictor:test';
@@ -23,9 +24,7 @@ export function prepareImage(image = IMAGE, clone = ROOT): string | undefined {
 /** Returns and prints the reason why no containers can run. In CI that is an error instead. */
 export function missingEngine(): string | undefined {
   const problem = engineProblem();
-  if (problem === undefined) return undefined;
-  if (process.env['CI'] === 'true') throw new Error(`CI must have a container engine (.ci/containers): ${problem}`);
-  process.stderr.write(`skipped: ${problem}\n`);
+  requires(`a container engine (.ci/containers): ${problem}`, problem === undefined);
   return problem;
 }
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { canUseNamespaces } from '../../cluster/support/namespaces.ts';
 import { LICTOR, missingPrograms, run, TestProcess, until } from '../../support/process.ts';
 import { ENVOY } from '../../traffic/support/mesh.ts';
@@ -11,9 +12,11 @@ export const HUB = '10.77.0.1';
 const AS_CLIENT = ['setpriv', '--reuid=65534'];
 
 export function canRunPods(): boolean {
-  const isAble = ENVOY !== undefined && missingPrograms('nft', 'nsenter', 'setpriv', 'curl', 'socat').length === 0 && canUseNamespaces();
-  if (!isAble && process.env['CI'] === 'true') throw new Error('CI must run as root, for network namespaces');
-  return isAble;
+  return (
+    ENVOY !== undefined &&
+    missingPrograms('nft', 'nsenter', 'setpriv', 'curl', 'socat').length === 0 &&
+    requires('root, for network namespaces', canUseNamespaces())
+  );
 }
 
 /** A network and mount namespace that ends with its processes. Its ports are its own, so they can be fixed. */

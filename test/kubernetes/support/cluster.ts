@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { must, prepareImage } from '../../compose/support/engine.ts';
 import { BIN } from '../../support/control-plane.ts';
 import { type Finished, missingPrograms, ROOT, run } from '../../support/process.ts';
@@ -15,11 +16,7 @@ export const IMAGE = 'lictor:dev';
 export function canRunNodes(): boolean {
   const programs = ['kubelet', 'kubectl', 'helm', 'coredns'].map((name) => join(BIN, name));
   if (missingPrograms(...programs, 'containerd', 'ctr', 'busybox', 'docker', 'jq', 'curl').length > 0) return false;
-  const isAble = process.getuid?.() === 0 && existsSync('/sys/fs/cgroup/memory/tasks');
-  if (!isAble && process.env['CI'] === 'true')
-    throw new Error('CI must run as root on a machine with cgroup v1, for the nodes of Kubernetes');
-  if (!isAble) process.stderr.write('skipped: the nodes of Kubernetes need root and cgroup v1\n');
-  return isAble;
+  return requires('root and cgroup v1, for Kubernetes nodes', process.getuid?.() === 0 && existsSync('/sys/fs/cgroup/memory/tasks'));
 }
 
 /** A real Kubernetes with nodes, in namespaces of its own and without a route out. Its nodes have `IMAGE`, built from the present bundle. */

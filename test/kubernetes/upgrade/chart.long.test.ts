@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { must, prepareImage } from '../../compose/support/engine.ts';
-import { earlierProgram } from '../../upgrade/support/earlier-program.ts';
+import { earlierProgram, hasHistory } from '../../upgrade/support/earlier-program.ts';
 import { failuresDuring } from '../nodes/steady-calls.ts';
 import { Walk } from '../nodes/walk.ts';
 import { canRunNodes, IMAGE, KubernetesCluster } from '../support/cluster.ts';
@@ -9,7 +9,9 @@ import { canRunNodes, IMAGE, KubernetesCluster } from '../support/cluster.ts';
 const RELEASE = 'ade42bd3';
 const WAIT = '--timeout=400s';
 
-it.runIf(canRunNodes())(`the guide's shop fails no call while its chart and then its pods are upgraded from ${RELEASE}`, async () => {
+const canUpgrade = canRunNodes() && hasHistory();
+
+it.runIf(canUpgrade)(`the guide's shop fails no call while its chart and then its pods are upgraded from ${RELEASE}`, async () => {
   const cluster = new KubernetesCluster();
   const released = join(await earlierProgram(RELEASE), '../../../..');
   onTestFinished(async ({ task }) => {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { missingEngine, must } from '../../compose/support/engine.ts';
 import { type Finished, missingPrograms, run, until } from '../../support/process.ts';
 
@@ -20,7 +21,7 @@ const COMMAND_TIMEOUT_MS = 120_000;
 /** Whether the tests can make machines and packages. The network needs root. */
 export function canRunMachines(): boolean {
   const hasPrograms = missingPrograms('mmdebstrap', 'go', 'nsenter', 'ip').length === 0 && missingEngine() === undefined;
-  return hasPrograms && (process.getuid?.() === 0 || process.env['CI'] === 'true');
+  return hasPrograms && requires('root, for network namespaces', process.getuid?.() === 0);
 }
 
 export class Machines {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import { expect } from 'vitest';
@@ -15,7 +16,7 @@ export function findChromium(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(delimiter);
   const candidates = BROWSERS.flatMap((name) => folders.map((folder) => join(folder, name)));
   const path = process.env['LICTOR_CHROMIUM'] ?? candidates.find(existsSync);
-  if (path === undefined && process.env['CI'] === 'true') throw new Error('CI must have Chromium (.ci/install-packages)');
+  requires('Chromium (.ci/install-packages, or LICTOR_CHROMIUM)', path !== undefined);
   return path;
 }
 

@@ -1,7 +1,15 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { requires } from '@lictor/test-kit';
 import { ROOT, run } from '../../support/process.ts';
+
+/** Whether the commits of earlier releases are here. A shallow clone and a source tarball lack them. */
+export function hasHistory(): boolean {
+  const { stdout } = spawnSync('git', ['rev-parse', '--is-shallow-repository'], { cwd: ROOT, encoding: 'utf8' });
+  return requires('the whole git history', stdout === 'false\n');
+}
 
 /**
  * Builds the program of an earlier commit with that commit's own lockfile and scripts, and keeps it for the next run: in `LICTOR_CACHE`, or

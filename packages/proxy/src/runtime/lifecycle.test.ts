@@ -119,7 +119,16 @@ describe('an address that is in use', () => {
     await logged(log, 'failed to start upstream', 'EADDRINUSE');
     await once(taken.close(), 'close');
     await clock.advance(100);
-    await expect.poll(() => once(connect(port, '127.0.0.1').end().on('error', () => undefined), 'connect')).toEqual([]);
+    await expect
+      .poll(() =>
+        once(
+          connect(port, '127.0.0.1')
+            .end()
+            .on('error', () => undefined),
+          'connect',
+        ),
+      )
+      .toEqual([]);
   });
 });
 
