@@ -23,6 +23,6 @@ export type { SignedStsRequest } from './provider/vault/ports.ts';
 export * from './spiffe/spiffe.ts';
 export { asTrustAnchors } from './tls/trust-anchors.ts';
 export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, Trust } from './tls/trust.ts';
-export { findSignerProblem } from './verify/signer.ts';
+export { cleanRootBundle, findSignerFault, findSignerProblem } from './verify/signer.ts';
 export { TrustBundle } from './verify/trust-bundle.ts';
 export { verifyPeer } from './verify/verify-peer.ts';

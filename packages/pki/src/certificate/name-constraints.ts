@@ -3,6 +3,7 @@ import type { ParsedCertificate } from './parse.ts';
 
 const PERMITTED = contextConstructedTag(0);
 const DNS_NAME = contextTag(2);
+const URI = contextTag(6);
 const MAX_DOMAINS = 128;
 
 /**
@@ -11,6 +12,15 @@ const MAX_DOMAINS = 128;
  * @throws PkiError invalid-der
  */
 export function permittedDomainsOf(ca: ParsedCertificate): readonly string[] | undefined {
+  return permittedNamesOf(ca, DNS_NAME);
+}
+
+/** The same for the hosts of URIs. @throws PkiError invalid-der */
+export function permittedUriDomainsOf(ca: ParsedCertificate): readonly string[] | undefined {
+  return permittedNamesOf(ca, URI);
+}
+
+function permittedNamesOf(ca: ParsedCertificate, nameTag: number): readonly string[] | undefined {
   const extension = ca.extensions.raw.get(Oid.nameConstraints);
   if (extension === undefined) return undefined;
   const permitted = enterSingle(extension.value).readOptional(PERMITTED);
@@ -20,7 +30,7 @@ export function permittedDomainsOf(ca: ParsedCertificate): readonly string[] | u
   for (let count = 0; !reader.isAtEnd; count++) {
     if (count === MAX_DOMAINS) throw malformed('too many name constraints');
     const { tag, content } = reader.enter(Tag.sequence).readAny();
-    if (tag === DNS_NAME) domains.push(content.toString('latin1'));
+    if (tag === nameTag) domains.push(content.toString('latin1'));
   }
   return domains.length > 0 ? domains : undefined;
 }

@@ -1,9 +1,10 @@
 import { colonHex, parseCertificate } from '@lictor/pki/internal';
-import { hasOpenssl, openssl } from '@lictor/pki/testing';
+import { createTestCa, hasOpenssl, openssl } from '@lictor/pki/testing';
 import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CA_SET_CONFIG, CA_SET_ROOTS_AND_CONFIG } from '../fsm/commands/connect-ca.ts';
-import { readCaConfig } from './roots.ts';
+import { readPublicRoots } from '../rpc/endpoints/connect-ca.ts';
+import { readCaConfig, storeRoots } from './roots.ts';
 import { caRequest, useTestCa } from './testing/harness.ts';
 import { IntermediateProvider } from './testing/intermediate-provider.ts';
 
@@ -42,6 +43,9 @@ describe('a rotation of the root', () => {
   it.runIf(hasOpenssl).each([
     ['RSA key of 1024 bits', 'rsa:1024', 'keyCertSign', 0],
     ['lacks the key usage keyCertSign', 'rsa:2048', 'digitalSignature', 0],
+    ['extended key usage', 'rsa:2048', 'keyCertSign -addext extendedKeyUsage=serverAuth', 0],
+    ['name constraints', 'rsa:2048', 'keyCertSign -addext nameConstraints=permitted;URI:.corp.test', 0],
+    ['critical extension', 'rsa:2048', 'keyCertSign -addext 1.2.3.4=critical,DER:05:00', 0],
     ['certificate expired', 'rsa:2048', 'keyCertSign', 31 * DAY_MS],
     ['is not valid before', 'rsa:2048', 'keyCertSign', -DAY_MS],
   ])('keeps the active root when the new one is unusable: %s', async (problem, key, usage, ageMs) => {
@@ -52,6 +56,20 @@ describe('a rotation of the root', () => {
     const old = mesh.harness.activeRoot();
     await expect(mesh.ca.configure(caRequest({ PrivateKey, RootCert }))).rejects.toThrow(problem);
     expect([mesh.isTrusted(await mesh.leafFor('web'), old.RootCert), mesh.providerRecords()]).toEqual([true, 1]);
+  });
+
+  it.each(['keyPem', 'certPem'] as const)('publishes only CA certificates of a RootCert that also has the %s of a leaf', async (part) => {
+    const { harness } = mesh;
+    const [own, above] = [await createTestCa({ nowMs: harness.clock.now() }), await createTestCa({ nowMs: harness.clock.now() })];
+    const RootCert = own.rootPem + (await own.issue(own.serviceId('web')))[part] + above.rootPem;
+    const published = () => readPublicRoots(harness.reader()).Roots.find(({ Active }) => Active)?.RootCert;
+    await mesh.ca.start();
+    await mesh.ca.configure(caRequest({ PrivateKey: own.signer.key.pem.reveal(), RootCert }));
+    expect(published()).toBe(own.rootPem + above.rootPem);
+    // Earlier versions and Consul store the whole text.
+    await storeRoots([{ ...harness.activeRoot(), RootCert }], harness.deps);
+    expect(published()).toBe(own.rootPem + above.rootPem);
+    expect(mesh.isTrusted(await mesh.leafFor('web'))).toBe(true);
   });
 
   it('stores a change of ForceWithoutCrossSigning alone', async () => {

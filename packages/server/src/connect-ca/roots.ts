@@ -1,5 +1,6 @@
 import { createPublicKey } from 'node:crypto';
-import { certificateFingerprint, colonHex, keyInfo, parseCertificate } from '@lictor/pki/internal';
+import { memoised } from '@lictor/base';
+import { certificateFingerprint, cleanRootBundle, colonHex, keyInfo, parseCertificate } from '@lictor/pki/internal';
 import type { CaConfiguration, CaRoot } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import { CA_SET_ROOTS, type CaRootFields, caRootsIndex, type SetRootsBody } from '../fsm/commands/connect-ca.ts';
@@ -12,12 +13,15 @@ const PRETTY_NAMES: ReadonlyMap<string, string> = new Map([
   ['aws-pca', 'Aws-Pca'],
 ]);
 
+/** Consul and earlier versions have stored whatever the operator's `RootCert` contained. */
+const withCleanBundle = memoised((row: CaRoot): CaRoot => ({ ...row, RootCert: cleanRootBundle(row.RootCert) }));
+
 export function readCaConfig(reader: StateReader): CaConfiguration | undefined {
   return reader.get(caConfigTable, CA_CONFIG_KEY);
 }
 
 export function readCaRoots(reader: StateReader): readonly CaRoot[] {
-  return [...reader.scan(caRootsTable)];
+  return Array.from(reader.scan(caRootsTable), withCleanBundle);
 }
 
 export function readActiveRoot(reader: StateReader): CaRoot | undefined {
@@ -39,7 +43,7 @@ export function createCaRoot(rootPem: string, provider: string, clusterId: strin
     ExternalTrustDomain: clusterId,
     NotBefore: rfc3339(certificate.notBeforeMs),
     NotAfter: rfc3339(certificate.notAfterMs),
-    RootCert: withNewline(rootPem),
+    RootCert: withNewline(cleanRootBundle(rootPem)),
     IntermediateCerts: null,
     Active: true,
     PrivateKeyType: type,

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
-import { splitPemBundle, trustDomainOf } from '@lictor/pki/internal';
+import { encodePem, splitPemBundle, trustDomainOf } from '@lictor/pki/internal';
 import { rejected } from '@lictor/protocol/internal';
 import { readCaConfig, readCaRoots } from '../connect-ca/roots.ts';
 import { applyPeeringCommand, type PeeringBody, type PeeringCommand } from '../fsm/commands/peering.ts';
@@ -52,8 +52,9 @@ export function readOwnIdentity(reader: StateReader, Datacenter: string): Cluste
   const config = readCaConfig(reader);
   const roots = readCaRoots(reader).toSorted((a, b) => Number(b.Active) - Number(a.Active) || b.CreateIndex - a.CreateIndex);
   if (config === undefined || roots.length === 0) throw rejected('CA has not finished initializing');
-  // The peer's limit counts certificates, and the root of an external CA comes with its chain.
-  let certificates = 0;
-  const RootPEMs = roots.map(({ RootCert }) => RootCert).filter((pem) => (certificates += splitPemBundle(pem).length) <= MAX_ROOTS);
+  // The peer's limit counts certificates. Those above an external root come last, because leaves can be verified without them.
+  const bundles = roots.map(({ RootCert }) => splitPemBundle(RootCert));
+  const certificates = [...bundles.flatMap((bundle) => bundle.slice(0, 1)), ...bundles.flatMap((bundle) => bundle.slice(1))];
+  const RootPEMs = certificates.slice(0, MAX_ROOTS).map((der) => encodePem('CERTIFICATE', der));
   return { TrustDomain: trustDomainOf(config.ClusterID), Datacenter, RootPEMs };
 }
