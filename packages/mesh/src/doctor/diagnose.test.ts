@@ -54,6 +54,11 @@ describe('diagnose', () => {
     expect(new Set(diagnose(WELL).Checks.map(({ Status }) => Status))).toEqual(new Set(['passed']));
   });
 
+  it('finds a root that proxies do not accept', () => {
+    const value = { root: { notBeforeMs: 0, notAfterMs: 2 * WELL.nowMs + 1e12 }, intermediate: undefined, rootFault: 'its key is weak' };
+    expect(findingsOf('certificates', { authorities: { value } })).toEqual(['critical cluster']);
+  });
+
   it('finds the refused writes of another agent', () => {
     expect(findingsOf('sync', surveyOf(answer('s1'), answer('c1', { refusedWrites: 2 })))).toEqual(['warning c1']);
   });

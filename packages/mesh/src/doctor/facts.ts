@@ -33,6 +33,8 @@ export interface MemberFact {
 export interface Authorities {
   readonly root: CertificateLife;
   readonly intermediate: CertificateLife | undefined;
+  /** Why the CA would refuse the root as a new one, apart from its period of validity. */
+  readonly rootFault: string | undefined;
 }
 
 /** All that the checks look at. */
@@ -82,7 +84,11 @@ export function memberFactOf({ Name, Addr, Port, Tags, Status }: ApiMember): Mem
 }
 
 /** @returns null when the mesh is disabled */
-export async function readAuthorities(reading: Promise<CaRoots>, parse: ParseCertificate): Promise<Authorities | null> {
+export async function readAuthorities(
+  reading: Promise<CaRoots>,
+  parse: ParseCertificate,
+  findFault: (pem: string, trustDomain: string) => string | undefined,
+): Promise<Authorities | null> {
   const roots = await reading.catch((error: unknown) => (messageOf(error).includes(MESH_DISABLED) ? null : Promise.reject(error)));
   if (roots === null) return null;
   const active = roots.Roots.find(({ Active }) => Active);
@@ -90,5 +96,5 @@ export async function readAuthorities(reading: Promise<CaRoots>, parse: ParseCer
   const root = parse(active.RootCert);
   // The other certificates of the chain are cross-signed copies of the root, which have its key.
   const intermediate = active.IntermediateCerts?.map((pem) => parse(pem)).findLast(({ spki }) => Buffer.compare(spki, root.spki) !== 0);
-  return { root, intermediate };
+  return { root, intermediate, rootFault: findFault(active.RootCert, roots.TrustDomain) };
 }

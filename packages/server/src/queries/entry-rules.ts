@@ -50,19 +50,28 @@ export class EntryRules {
    */
   findNewTarget(service: string, before: EntryRules, mayExport: boolean): string | undefined {
     const peers = this.#peersOf(service).intersection(before.#peersOf(service));
-    const chain = peers.size === 0 ? undefined : this.#chainOf(service);
-    if (chain?.Protocol !== 'tcp') return undefined;
+    const targets = this.#unexportedTargets(service, peers, mayExport);
+    if (targets.length === 0) return undefined;
     const known = Object.values(before.#chainOf(service)?.Targets ?? {});
-    const failover = Object.values(chain.Nodes).flatMap((node) =>
-      node.Type === 'resolver' ? (node.Resolver.Failover?.Targets ?? []) : [],
-    );
-    const guarded = Object.values(chain.Targets).filter(({ ID, Peer }) => !Peer && !(mayExport && failover.includes(ID)));
-    const added = guarded.find(
-      ({ Service }) => !peers.isSubsetOf(this.#peersOf(Service)) && !known.some((old) => !old.Peer && isSameName(old.Service, Service)),
-    );
+    const added = targets.find(({ Service }) => !known.some((old) => !old.Peer && isSameName(old.Service, Service)));
     return (
       added && `peer exported service "${service}" uses protocol="tcp" and cannot introduce new discovery chain targets like "${added.ID}"`
     );
+  }
+
+  /** Returns the service that an exported TCP service redirects its peers to, if `findNewTarget` would refuse that as a new target. */
+  findUnexportedRedirect(service: string): string | undefined {
+    return this.#unexportedTargets(service, this.#peersOf(service), true)[0]?.Service;
+  }
+
+  #unexportedTargets(service: string, peers: ReadonlySet<string>, allowsFailover: boolean): readonly DiscoveryChain['Targets'][string][] {
+    const chain = peers.size === 0 ? undefined : this.#chainOf(service);
+    if (chain?.Protocol !== 'tcp') return [];
+    const failover = Object.values(chain.Nodes).flatMap((node) =>
+      node.Type === 'resolver' ? (node.Resolver.Failover?.Targets ?? []) : [],
+    );
+    const guarded = Object.values(chain.Targets).filter(({ ID, Peer }) => !Peer && !(allowsFailover && failover.includes(ID)));
+    return guarded.filter(({ Service }) => !peers.isSubsetOf(this.#peersOf(Service)));
   }
 
   /** Entries are found in any case, but proxies compare the names of providers exactly. */

@@ -12,6 +12,9 @@ export function* visitInvalidRows(reader: StateReader, datacenter: string, visit
   for (const subject of new Set(allServices(reader))) {
     const problem = chainProblemOf(subject, rules.lookUp, datacenter) ?? rules.problemsOf(subject)[0];
     if (problem !== undefined) visit({ kind: 'entries', subject, problem });
+    const target = rules.findUnexportedRedirect(subject);
+    if (target !== undefined)
+      visit({ kind: 'entries', subject, problem: `it redirects peers to ${target}, which is not exported to them` });
     yield;
   }
   for (const row of reader.scan(servicesTable)) {

@@ -12,7 +12,7 @@ import {
   readAuthorities,
   withKubernetesRemedies,
 } from '@lictor/mesh/internal';
-import { parseCertificate } from '@lictor/pki/internal';
+import { findSignerFault, parseCertificate } from '@lictor/pki/internal';
 import { decode, type DoctorCheck, type DoctorFinding, type DoctorReport, schema } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, describeError, EXIT, limitArguments, withErrorPrefix } from '../../framework/command.ts';
@@ -119,7 +119,7 @@ async function diagnoseOlderAgent(client: LictorClient): Promise<DoctorReport> {
     factOf(client.status.leader()),
     factOf(client.operator.autopilotState(STALE).then(({ Servers }) => Object.values(Servers))),
     factOf(client.agent.members().then((all) => all.map(memberFactOf))),
-    factOf(readAuthorities(readRoots(), parseCertificate)),
+    factOf(readAuthorities(readRoots(), parseCertificate, findSignerFault)),
   ]);
   return diagnose({
     datacenter: self?.Config.Datacenter ?? '',

@@ -185,6 +185,18 @@ describe('Doctor.InvalidRows', () => {
     ]);
   });
 
+  it('names a redirect that leads peers to a service which is not exported, but no failover', async () => {
+    const { propose, invalid, write } = await start();
+    const exportAll = (...names: string[]) =>
+      write({ Kind: 'exported-services', Name: 'default', Services: names.map((Name) => ({ Name, Consumers: [{ Peer: 'eu' }] })) });
+    await exportAll('web', 'api');
+    await write({ Kind: 'service-resolver', Name: 'api', Failover: { '*': { Service: 'db' } } });
+    await propose(CONFIG_ENTRY_APPLY, { entry: parseConfigEntry({ Kind: 'service-resolver', Name: 'web', Redirect: { Service: 'db' } }) });
+    expect(await invalid()).toEqual(['web: it redirects peers to db, which is not exported to them']);
+    await exportAll('web', 'api', 'db');
+    expect(await invalid()).toEqual([]);
+  });
+
   it('finds nothing after a bootstrap with conflicting entries, which writes the others', async () => {
     const { invalid, unused } = await start({ bootstrapConfigEntries: [...BROKEN_CHAIN, DOOR] });
     await expect.poll(unused).toEqual(['ingress-gateway/door gateway', 'service-defaults/mail service']);

@@ -14,7 +14,7 @@ import {
   requireAccess,
   requireAccessBelow,
 } from '@lictor/mesh/internal';
-import { parseCertificate } from '@lictor/pki/internal';
+import { findSignerFault, parseCertificate } from '@lictor/pki/internal';
 import {
   type Consistency,
   formatDuration,
@@ -83,7 +83,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     factOf(reads.read('Operator.AutopilotState', {}).then(({ Servers }) => Object.values(Servers))),
     factOf(readMembers()),
     factOf(readSurvey()),
-    factOf(readAuthorities(reads.read('ConnectCA.Roots', {}), parseCertificate)),
+    factOf(readAuthorities(reads.read('ConnectCA.Roots', {}), parseCertificate, findSignerFault)),
     factOf(reads.read('Doctor.StoppedProxies', {})),
     factOf(reads.read('Doctor.DeniedUpstreams', {})),
     factOf(reads.read('Doctor.UnusedEntries', {})),
