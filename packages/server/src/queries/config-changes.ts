@@ -56,8 +56,17 @@ function servicesNamedBy({ kind, name, next }: EntryChange, reader: StateReader)
   return kind === 'service-intentions' ? [name] : servicesBehindTcp(next);
 }
 
-/** Finds only chains that would not compile. Replication checks no more, because the primary datacenter may run an earlier version. */
-export function findChainConflict(reader: StateReader, changes: readonly EntryChange[], datacenter: string): EntryConflict | undefined {
+/**
+ * Checks replicated changes against the chains, and against this datacenter's exports, which the primary does not know. The other rules are
+ * left out, because the primary may run an earlier version.
+ */
+export function findReplicaProblem(reader: StateReader, changes: readonly EntryChange[], datacenter: string): string | undefined {
+  const [before, after] = [new EntryRules(reader, datacenter), new EntryRules(reader, datacenter, changes)];
+  const newTargets = servicesAround(reader, changes).flatMap((service) => after.findNewTarget(service, before, true) ?? []);
+  return findChainConflict(reader, changes, datacenter)?.problem ?? newTargets[0];
+}
+
+function findChainConflict(reader: StateReader, changes: readonly EntryChange[], datacenter: string): EntryConflict | undefined {
   const [before, after] = [lookUpAfter(reader, []), lookUpAfter(reader, changes)];
   const changed = new Set(changes.map(({ kind, name }) => configEntryName(kind, name)));
   const broken = servicesAround(reader, changes).filter(

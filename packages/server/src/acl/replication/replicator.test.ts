@@ -1,5 +1,5 @@
 import { aclPolicy, aclToken, decode, NO_TOKEN, Secret } from '@lictor/protocol/internal';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ACL_REPLICATE } from '../../fsm/commands/acl.ts';
 import { aclPoliciesTable, aclTokensTable } from '../../state/tables/acl.ts';
 import { aclCaller, MANAGEMENT_SECRET } from '../../testing/acl.ts';
@@ -48,6 +48,25 @@ describe('a secondary datacenter with token replication', () => {
     expect(await primary().call('ACL.ReplicationStatus', {})).toMatchObject({ Enabled: false });
     await wan.stop('dc1');
     expect(await readKey(SecretID)).toBeNull();
+  });
+
+  it('skips a policy that does not fit into its log, and only the rows that link to it', async () => {
+    // The API accepts no policy of this size, but a snapshot of Consul can contain one.
+    const { port } = wan.server('dc1');
+    const call = port.call.bind(port);
+    vi.spyOn(port, 'call').mockImplementation(async (...args) => {
+      const reply = await call(...args);
+      return args[0] === 'ACL.ReplicaRead' ? JSON.parse(JSON.stringify(reply).replace('#huge', '#'.repeat(3_000_000))) : reply;
+    });
+    const policy = await primary().setPolicy({ Name: 'huge', Rules: '#huge' });
+    await primary().setRole({ Name: 'r', Policies: [{ Name: 'huge' }] });
+    await primary().createToken({ ...READER, Roles: [{ Name: 'r' }] });
+    const { AccessorID } = await primary().createToken(READER);
+    await wan.advanceUntil(() => wan.server('dc2').store.reader().get(aclTokensTable, AccessorID) !== undefined);
+    await wan.clock.advance(1000);
+    expect([(await status()).LastErrorMessage, copiedTokens()]).toEqual([expect.stringContaining(`cannot write policy ${policy.ID}`), 3]);
+    await primary().setPolicy({ ...policy, Rules: '' });
+    await inStep();
   });
 
   it('forwards writes, shows them at once, and answers with its own index', async () => {

@@ -1,6 +1,6 @@
 import { SliceQueue } from '@lictor/base/system';
 import { type AclReplicationStatus, rejected, type Secret } from '@lictor/protocol/internal';
-import { ACL_REPLICATE } from '../../fsm/commands/acl.ts';
+import { ACL_REPLICATE, type ReplicatedChange } from '../../fsm/commands/acl.ts';
 import { createBatchPacer } from '../../replication/batches.ts';
 import {
   MAX_ROUND_WAIT_MS,
@@ -9,6 +9,7 @@ import {
   type ReplicatorDeps,
   type RoundResult,
 } from '../../replication/loop.ts';
+import { refusalOf, roundResultOf } from '../../replication/refusals.ts';
 import type { ServerAclConfig } from '../config.ts';
 import { changeBatches, type FetchReplicas, listReplicas } from './changes.ts';
 
@@ -51,12 +52,10 @@ export class AclReplicator implements Replication {
     const remote = await server.call('ACL.ReplicaList', { hasTokens: this.#config.replicatesTokens, knownIndex }, { ...options, query });
     const readRows: FetchReplicas = async (kind, ids) => (await server.call('ACL.ReplicaRead', { kind, ids }, options)).value;
     const pace = createBatchPacer(clock, signal);
+    const propose = (changes: readonly ReplicatedChange[]) => refusalOf(pace().then(() => this.#deps.propose(ACL_REPLICATE, { changes })));
     // The local list always includes tokens, so that tokens left over from a time with token replication are deleted.
-    for await (const changes of changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows, new SliceQueue(clock))) {
-      await pace();
-      await this.#deps.propose(ACL_REPLICATE, { changes });
-    }
-    return { index: remote.meta.index };
+    const batches = changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows, new SliceQueue(clock));
+    return roundResultOf(remote.meta.index, await applyAccepted(batches, propose));
   }
 
   measure(isHealthy: boolean, index: number): void {
@@ -70,4 +69,38 @@ export class AclReplicator implements Replication {
     metrics.setGauge('leader.replication.acl-tokens.status', health);
     metrics.setGauge('leader.replication.acl-tokens.index', index);
   }
+}
+
+/**
+ * Applies each batch, or else its changes one by one. A row that links to a refused policy or role is left out too, because it would lack
+ * the `deny` rules of that link.
+ * @returns a sentence about each change that was left out
+ */
+async function applyAccepted(
+  batches: AsyncIterable<readonly ReplicatedChange[]>,
+  propose: (changes: readonly ReplicatedChange[]) => Promise<string | undefined>,
+): Promise<readonly string[]> {
+  const refusals = new Map<string, string>();
+  const refusedLinkOf = (change: ReplicatedChange) => linksOf(change).find((link) => refusals.has(link));
+  for await (const batch of batches) {
+    if (!batch.some(refusedLinkOf) && (await propose(batch)) === undefined) continue;
+    for (const change of batch) {
+      const link = refusedLinkOf(change);
+      const problem = link === undefined ? await propose([change]) : `it links to ${link}`;
+      if (problem !== undefined) refusals.set(subjectOf(change), problem);
+    }
+  }
+  return Array.from(refusals, ([subject, problem]) => `cannot write ${subject}: ${problem}`);
+}
+
+function subjectOf({ deleted, policy, role, token }: ReplicatedChange): string {
+  if (policy) return `policy ${policy.ID}`;
+  if (role) return `role ${role.ID}`;
+  return token ? `token ${token.AccessorID}` : `the deletion of ${deleted?.id}`;
+}
+
+/** Returns the policies and roles that a written row links to, as `subjectOf` names them. */
+function linksOf({ role, token }: ReplicatedChange): readonly string[] {
+  const [policies, roles] = [(role ?? token)?.Policies ?? [], token?.Roles ?? []];
+  return [...policies.map(({ ID }) => `policy ${ID}`), ...roles.map(({ ID }) => `role ${ID}`)];
 }

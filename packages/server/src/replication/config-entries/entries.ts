@@ -1,7 +1,7 @@
 import { flatMapInSteps, type Steps } from '@lictor/base';
-import type { ConfigEntry, ConfigEntryHash, ConfigEntryId, ConfigEntryKind } from '@lictor/protocol/internal';
+import { type ConfigEntry, type ConfigEntryHash, type ConfigEntryId, type ConfigEntryKind, foldName } from '@lictor/protocol/internal';
 import type { EntryChange } from '../../queries/entry-rules.ts';
-import { configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
+import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
 import type { StateReader } from '../../state/types.ts';
 
 /**
@@ -65,4 +65,16 @@ export function* compareEntries(local: readonly ConfigEntry[], remote: readonly 
  */
 export function copyOfEntry({ AuditIntentions: _audit, ...entry }: ConfigEntry): ConfigEntry {
   return { ...entry, ...('Status' in entry && { Status: { Conditions: [] } }), CreateIndex: 0, ModifyIndex: 0 };
+}
+
+/** Maps the folded name of each entry to the names that routers, splitters and resolvers link it with. Linked names share one set. */
+export function chainGroupsOf(entries: readonly ConfigEntry[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const groups = new Map<string, Set<string>>();
+  for (const entry of entries) {
+    const linked = [entry.Name, ...chainLinksOf(entry)].map(foldName).map((name) => groups.get(name) ?? new Set([name]));
+    const largest = linked.reduce((a, b) => (b.size > a.size ? b : a));
+    for (const group of linked) if (group !== largest) for (const name of group) groups.set(name, largest.add(name));
+    groups.set(foldName(entry.Name), largest);
+  }
+  return groups;
 }

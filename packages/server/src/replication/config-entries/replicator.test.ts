@@ -139,6 +139,25 @@ describe('a secondary datacenter that replicates config entries', () => {
     await inStep();
   });
 
+  it('applies changes that are valid only together while an unrelated one stays refused', async () => {
+    await batch('dc1', defaults('web'), defaults('a'), defaults('b'), router('a', 'b'));
+    await startSecondary();
+    await inStep();
+    await write('dc2', intentions('web', BY_PATH));
+    await batch('dc1', defaults('web', 'tcp'), defaults('a', 'grpc'), defaults('b', 'grpc'));
+    await failsWith(/^cannot write service-defaults\/web: [^;]*$/);
+    expect(stored('dc2', 'service-defaults', 'b')).toMatchObject({ Protocol: 'grpc' });
+  });
+
+  it('refuses a redirect that would lead its own peers to a service that it does not export', async () => {
+    await startSecondary();
+    await write('dc2', EXPORTS);
+    await write('dc1', { Kind: 'service-resolver', Name: 'web', Redirect: { Service: 'db' } });
+    await failsWith(/^cannot write service-resolver\/web: .*new discovery chain targets/);
+    await write('dc2', { ...EXPORTS, Services: [{ Name: '*', Consumers: [{ Peer: 'eu' }] }] });
+    await inStep();
+  });
+
   it('deletes nothing when its token may not read every entry', async () => {
     await write('dc1', defaults('secret'));
     await startSecondary();

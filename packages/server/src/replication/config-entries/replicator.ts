@@ -1,13 +1,22 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type CallOptions, type ConfigEntryId, LictorError, rejected, type Secret, UnknownMethodError } from '@lictor/protocol/internal';
+import {
+  type CallOptions,
+  type ConfigEntry,
+  type ConfigEntryId,
+  foldName,
+  rejected,
+  type Secret,
+  UnknownMethodError,
+} from '@lictor/protocol/internal';
 import { applyReplicatedEntries, CONFIG_ENTRY_REPLICATE, type ConfigEntryReplicateBody } from '../../fsm/commands/config-entry.ts';
 import { hasFeature } from '../../fsm/features.ts';
-import { findChainConflict } from '../../queries/config-changes.ts';
+import { findReplicaProblem } from '../../queries/config-changes.ts';
 import type { EntryChange } from '../../queries/entry-rules.ts';
 import type { StateStore } from '../../state/store.ts';
 import { createBatchPacer, fetchRows, inBatches } from '../batches.ts';
 import { MAX_ROUND_WAIT_MS, type Replication, ReplicationLoop, type ReplicatorDeps, type RoundResult } from '../loop.ts';
-import { compareEntries, copyOfEntry, replicatedEntries } from './entries.ts';
+import { refusalOf, roundResultOf } from '../refusals.ts';
+import { chainGroupsOf, compareEntries, copyOfEntry, replicatedEntries } from './entries.ts';
 
 export interface ConfigReplicatorDeps extends ReplicatorDeps {
   readonly datacenter: string;
@@ -22,7 +31,6 @@ export interface ConfigReplication {
 
 /** How soon refused changes are tried again. The primary's answer cannot tell that the local entry which blocked them has changed. */
 const REFUSED_RETRY_MS = 10_000;
-const MAX_NAMED_REFUSALS = 5;
 
 /** Applies all of the changes or none. @returns why this datacenter refuses them, or undefined when they were applied */
 export type TryChanges = (changes: readonly EntryChange[]) => Promise<string | undefined>;
@@ -60,12 +68,15 @@ class ConfigReplicator implements Replication {
     const options = { token, signal, datacenter: this.#primary };
     const query = { minIndex: knownIndex, maxWaitMs: this.#maxWaitMs };
     const remote = await server.call('ConfigEntry.ReplicaList', { knownIndex }, { ...options, query }).catch(explainOldPrimary);
-    const { outdated, deletions } = await this.#slices.run(compareEntries(replicatedEntries(this.#deps.reader()), remote.value));
+    const local = replicatedEntries(this.#deps.reader());
+    const { outdated, deletions } = await this.#slices.run(compareEntries(local, remote.value));
     const pace = createBatchPacer(clock, signal);
     // Writes come before deletions, so that a replaced route is not missing in between.
-    const refused = await applyAccepted([...(await this.#fetch(outdated, options)), ...deletions], (changes) => this.#try(changes, pace));
+    const refused = await applyAccepted([...(await this.#fetch(outdated, options)), ...deletions], local, (changes) =>
+      this.#try(changes, pace),
+    );
     this.#maxWaitMs = refused.length === 0 ? MAX_ROUND_WAIT_MS : REFUSED_RETRY_MS;
-    return { index: remote.meta.index, ...(refused.length > 0 && { omission: describeRefusals(refused) }) };
+    return roundResultOf(remote.meta.index, refused.map(describeRefusal));
   }
 
   measure(isHealthy: boolean, index: number): void {
@@ -90,11 +101,11 @@ class ConfigReplicator implements Replication {
     };
     await this.#slices.turn();
     const problem =
-      findChainConflict(this.#deps.reader(), changes, datacenter)?.problem ??
-      store.rehearse((txn) => applyReplicatedEntries(txn, body))?.message;
+      findReplicaProblem(this.#deps.reader(), changes, datacenter) ?? store.rehearse((txn) => applyReplicatedEntries(txn, body))?.message;
     if (problem !== undefined) return problem;
     await pace();
-    await this.#deps.propose(CONFIG_ENTRY_REPLICATE, body);
+    const refusal = await refusalOf(this.#deps.propose(CONFIG_ENTRY_REPLICATE, body));
+    if (refusal !== undefined) return refusal;
     for (const { kind, name } of body.deletions) logger.info('deleted a config entry that the primary datacenter lacks', { kind, name });
     return undefined;
   }
@@ -105,12 +116,8 @@ function explainOldPrimary(thrown: unknown): never {
   throw rejected('the servers of the primary datacenter run a version that cannot replicate config entries');
 }
 
-function describeRefusals(refused: readonly RefusedChange[]): LictorError {
-  const named = refused
-    .slice(0, MAX_NAMED_REFUSALS)
-    .map(({ change: { kind, name, next }, problem }) => `cannot ${next === undefined ? 'delete' : 'write'} ${kind}/${name}: ${problem}`);
-  const more = refused.length > named.length ? [`and ${refused.length - named.length} more`] : [];
-  return rejected([...named, ...more].join('; '));
+function describeRefusal({ change: { kind, name, next }, problem }: RefusedChange): string {
+  return `cannot ${next === undefined ? 'delete' : 'write'} ${kind}/${name}: ${problem}`;
 }
 
 /**
@@ -118,9 +125,15 @@ function describeRefusals(refused: readonly RefusedChange[]): LictorError {
  *
  * 1. Whole batches come first, so that what the primary has changed in one small step is one step here too.
  * 2. The changes of refused batches are tried singly for as long as one succeeds, because each may have waited for another.
- * 3. The rest is tried together, because some changes are valid only as a group, such as a new protocol for a router and its destination.
+ * 3. Some changes are valid only together, such as a new protocol for a router and its destination. The rest is therefore tried in groups
+ *    of linked services, so that a conflict holds back only its own group.
+ * 4. What remains is tried as a whole, because `proxy-defaults` affects every group.
  */
-async function applyAccepted(changes: readonly EntryChange[], tryChanges: TryChanges): Promise<readonly RefusedChange[]> {
+async function applyAccepted(
+  changes: readonly EntryChange[],
+  local: readonly ConfigEntry[],
+  tryChanges: TryChanges,
+): Promise<readonly RefusedChange[]> {
   let refused: RefusedChange[] = [];
   for await (const batch of inBatches(changes)) {
     const problem = await tryChanges(batch);
@@ -130,6 +143,15 @@ async function applyAccepted(changes: readonly EntryChange[], tryChanges: TryCha
     before = refused.length;
     refused = await trySingly(refused, tryChanges);
   }
+  if (refused.length < 2) return refused;
+  const groups = chainGroupsOf([...local, ...changes.flatMap(({ next }) => next ?? [])]);
+  const rest: RefusedChange[] = [];
+  for (const group of Map.groupBy(refused, ({ change }) => groups.get(foldName(change.name))).values())
+    rest.push(...(await tryTogether(group, tryChanges)));
+  return tryTogether(rest, tryChanges);
+}
+
+async function tryTogether(refused: readonly RefusedChange[], tryChanges: TryChanges): Promise<readonly RefusedChange[]> {
   if (refused.length < 2 || refused.length > MAX_JOINT_CHANGES) return refused;
   return (await tryChanges(refused.map(({ change }) => change))) === undefined ? [] : refused;
 }
