@@ -52,6 +52,13 @@ it('a write needs the permission for the stored destination, too, when that is i
   expect(check('web', 'billing')).toBe(false);
 });
 
+it('an exact read tells the source in a peer from the local one', async () => {
+  await upsert('web', 'db', { Action: 'deny' });
+  await upsert('web', 'db', { Action: 'allow', SourcePeer: 'east' });
+  const actions = ['web', 'peer:east/web', 'peer:west/web'].map((source) => getExact(source, 'db').value?.Action);
+  expect(actions).toEqual(['deny', 'allow', undefined]);
+});
+
 describe('the deprecated intention API by id', () => {
   it('creates, reads, updates and deletes intentions', async () => {
     const id = await create({ SourceName: 'a', DestinationName: 'b', Action: 'allow', Description: 'd', Meta: { k: 'v' } });

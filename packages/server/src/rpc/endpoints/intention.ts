@@ -130,10 +130,11 @@ export function createIntentionReads(defaultVerdict: Verdict) {
     },
 
     'Intention.GetExact': (reader, request, context) => {
-      const source = parseIntentionName(request.source, 'Source');
+      const [prefix = '', peer = ''] = /^peer:([^/]+)\//.exec(request.source) ?? [];
+      const source = parseIntentionName(request.source.slice(prefix.length), 'Source');
       const destination = parseIntentionName(request.destination, 'Destination');
       const own = intentionsFor(reader, destination).filter(
-        (intention) => isSameName(intention.SourceName, source) && !intention.SourcePeer,
+        (intention) => isSameName(intention.SourceName, source) && isSameName(intention.SourcePeer ?? '', peer),
       );
       // An earlier version may have stored names that differ only by case. A deny then takes precedence.
       const found = own.find((intention) => intention.Action === 'deny') ?? own[0];
