@@ -59,7 +59,7 @@ const LAYERS: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     tls: ['server-rpc'],
     federation: ['state', 'fsm', 'queries', 'forward', 'server-rpc', 'tls'],
     cluster: ['state', 'fsm', 'queries', 'consensus', 'connect-ca', 'forward', 'rpc', 'server-rpc', 'tls', 'federation'],
-    peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'tls'],
+    peering: ['msgpack', 'state', 'fsm', 'queries', 'consensus', 'connect-ca', 'server-rpc', 'tls'],
     'observed-traffic': ['state', 'queries', 'consensus', 'forward', 'rpc', 'server-rpc', 'cluster'],
     autopilot: ['state', 'fsm', 'consensus', 'cluster'],
     resources: ['state', 'fsm', 'consensus', 'autopilot'],

@@ -11,6 +11,7 @@ export { loadDropPageCache, loadMallocTrim } from './libc.ts';
 export { malformedAnswerText, readAnswer, refusedAnswerBytes } from './http-answer.ts';
 export type { DatagramPeer, DatagramSocket } from './network/datagram-socket.ts';
 export { type DatagramOptions, openDatagrams, openReplySocket } from './network/datagrams.ts';
+export { registerGrpcResolver } from './network/grpc-resolver.ts';
 export type { ResolveHost } from './network/host-cache.ts';
 export { isLinkLocal } from './network/link-local.ts';
 export { type ListenTarget, startListening } from './network/listen.ts';

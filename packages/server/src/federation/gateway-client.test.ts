@@ -6,7 +6,7 @@ function withFailingGateway(code: LictorError['code']) {
   const tried: string[] = [];
   const call = async (address: string): Promise<void> => {
     tried.push(address);
-    if (address === 'dns:a:1') throw new LictorError(code, 'broken');
+    if (address === 'lictor-dns:a:1') throw new LictorError(code, 'broken');
   };
   const client = new GatewayClient({
     gatewaysOf: (datacenter) => (datacenter === 'dc2' ? ['a:1', 'b:1'] : []),
@@ -20,7 +20,7 @@ describe('GatewayClient', () => {
     const { tried, call } = withFailingGateway('unavailable');
     await call();
     await call();
-    expect(tried).toEqual(['dns:a:1', 'dns:b:1', 'dns:b:1']);
+    expect(tried).toEqual(['lictor-dns:a:1', 'lictor-dns:b:1', 'lictor-dns:b:1']);
   });
 
   it('does not repeat a call that may have been carried out', async () => {

@@ -1,6 +1,7 @@
 import { type CallOptions, LictorError } from '@lictor/protocol/internal';
 import { LRUCache } from 'lru-cache';
 import type { ServerRpcClient } from '../server-rpc/index.ts';
+import { grpcTargetOf } from '../server-rpc/target.ts';
 import type { FederatedServer } from './types.ts';
 
 type Client = Pick<ServerRpcClient, 'call' | 'close'>;
@@ -41,8 +42,7 @@ export class GatewayClient {
     for (const gateway of [...gateways.slice(first), ...gateways.slice(0, first)]) {
       route.gateway = gateway;
       try {
-        // Without `dns:`, grpc-js would read a host named `unix` as a URI scheme.
-        return await route.client.call(`dns:${gateway}`, method, request, options);
+        return await route.client.call(grpcTargetOf(gateway), method, request, options);
       } catch (thrown) {
         failure = LictorError.from(thrown);
         // Only `unavailable` means that the call was not delivered. After any other error it may have run, so it is not repeated.

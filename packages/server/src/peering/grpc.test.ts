@@ -1,9 +1,10 @@
+import dns from 'node:dns';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { FakeClock } from '@lictor/base/testing';
 import { createTestCa, type TestLeaf } from '@lictor/pki/testing';
 import { peeringServerName } from '@lictor/protocol/internal';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createGrpcDial, PEERING_GRPC } from './grpc.ts';
 
 const nowMs = Date.now() - 3_600_000;
@@ -12,7 +13,7 @@ const SERVER = { kind: 'server', trustDomain: ca.trustDomain, datacenter: 'dc1' 
 const names = { dnsNames: [peeringServerName('dc1', ca.trustDomain)] };
 
 /** Sends a message to a server with this certificate, which returns it. */
-async function echoFrom({ certPem, keyPem }: TestLeaf): Promise<string> {
+async function echoFrom({ certPem, keyPem }: TestLeaf, host = '127.0.0.1'): Promise<string> {
   const server = new Server();
   const same = (bytes: Buffer): Buffer => bytes;
   const echo = (call: ServerDuplexStream<Buffer, Buffer>): void => void call.on('data', (bytes: Buffer) => call.write(bytes));
@@ -20,7 +21,7 @@ async function echoFrom({ certPem, keyPem }: TestLeaf): Promise<string> {
   const credentials = ServerCredentials.createSsl(null, [{ cert_chain: Buffer.from(certPem), private_key: Buffer.from(keyPem) }]);
   const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', credentials);
   onTestFinished(() => server.forceShutdown());
-  const channel = createGrpcDial(new FakeClock())(`127.0.0.1:${port}`, {
+  const channel = createGrpcDial(new FakeClock())(`${host}:${port}`, {
     TrustDomain: ca.trustDomain,
     Datacenter: 'dc1',
     RootPEMs: [ca.rootPem],
@@ -32,6 +33,11 @@ async function echoFrom({ certPem, keyPem }: TestLeaf): Promise<string> {
 describe('the dialling cluster', () => {
   it('talks to a server of its peer', async () => {
     expect(await echoFrom(await ca.issue(SERVER, names))).toBe('secret');
+  });
+
+  it('resolves a name without getaddrinfo', async () => {
+    using _lookup = vi.spyOn(dns.promises, 'lookup').mockRejectedValue(new Error('getaddrinfo is busy'));
+    expect(await echoFrom(await ca.issue(SERVER, names), 'localhost')).toBe('secret');
   });
 
   it("refuses a service of the peer, even with the server's name, and a server from another CA", async () => {

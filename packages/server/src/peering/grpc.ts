@@ -4,6 +4,7 @@ import type { Clock } from '@lictor/base';
 import { formatSpiffeId, parseCertificate, Trust } from '@lictor/pki/internal';
 import { peeringServerName } from '@lictor/protocol/internal';
 import { GRPC_CHANNEL_OPTIONS } from '@lictor/raft/internal';
+import { grpcTargetOf } from '../server-rpc/target.ts';
 import type { ClusterIdentity } from '../state/tables/peerings.ts';
 import { createRpcChannelCredentials } from '../tls/outgoing.ts';
 import type { DialPeer } from './context.ts';
@@ -31,8 +32,7 @@ export function createGrpcDial(clock: Clock): DialPeer {
     };
     const context = new Trust({ caPems: cluster.RootPEMs }).secureContext();
     const credentials = createRpcChannelCredentials(peeringServerName(cluster.Datacenter, cluster.TrustDomain), verify, () => context);
-    // Without `dns:`, grpc-js would read a host named `unix` as a URI scheme.
-    const client = new Client(`dns:///${address}`, credentials, CHANNEL_OPTIONS);
+    const client = new Client(grpcTargetOf(address), credentials, CHANNEL_OPTIONS);
     const call = client.makeBidiStreamRequest(
       `/${PEERING_GRPC.service}/${PEERING_GRPC.method}`,
       (bytes: Uint8Array) => Buffer.from(bytes),
