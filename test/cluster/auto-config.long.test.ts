@@ -81,6 +81,7 @@ beforeAll(async () => {
   writeFileSync(
     file('server.hcl'),
     `encrypt = "${GOSSIP_KEY}"
+    default_intention_policy = "deny"
     acl { enabled = true default_policy = "deny" down_policy = "deny" tokens { initial_management = "${ADMIN}" agent = "${ADMIN}" } }
     tls { defaults {
       ca_file = "${file('consul-agent-ca.pem')}" cert_file = "${file('dc1-server-consul-0.pem')}" key_file = "${file('dc1-server-consul-0-key.pem')}"
@@ -118,6 +119,7 @@ describe('auto_config', () => {
     expect(JSON.parse(stored('serf/local.keyring'))).toEqual([GOSSIP_KEY]);
     expect(storedCertificate()).toMatchObject({ dnsNames: ['localhost', 'agent.example.com'], ips: ['127.0.0.1', '::1', '192.0.2.7'] });
     expect((await client.fetch('/v1/agent/self')).status).toBe(403);
+    expect(await client.json('/v1/agent/self', AS_ADMIN)).toMatchObject({ DebugConfig: { DefaultIntentionPolicy: 'deny' } });
     const tokens = await issuedTokens();
     expect(tokens).toMatchObject([{ NodeIdentities: [{ NodeName: client.name }] }]);
     for (const name of ['fetched-settings.json', 'fetched-certificate.json'])

@@ -111,6 +111,7 @@ function clientSettingsOf(config: RuntimeConfig, lan: GossipPool): Pick<AutoConf
       retry_join: servers.map((member) => member.address).toSorted(),
       encrypt_verify_incoming: gossip.verifyIncoming,
       encrypt_verify_outgoing: gossip.verifyOutgoing,
+      ...(config.defaultIntentionPolicy !== '' && { default_intention_policy: config.defaultIntentionPolicy }),
       'acl.enabled': config.aclEnabled,
       'acl.default_policy': config.aclDefaultPolicy,
       'acl.down_policy': aclOptions.downPolicy,

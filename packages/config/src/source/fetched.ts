@@ -21,6 +21,7 @@ export const FETCHABLE_KEYS: ReadonlySet<string> = new Set<KnownOption['key']>([
   'encrypt',
   'encrypt_verify_incoming',
   'encrypt_verify_outgoing',
+  'default_intention_policy',
   'acl.enabled',
   'acl.default_policy',
   'acl.down_policy',
