@@ -6,7 +6,7 @@ import { systemClock } from '@lictor/base/system';
 import { buildRoot, generatePrivateKey, parseCertificate } from '@lictor/pki/internal';
 import { LictorError, Secret } from '@lictor/protocol/internal';
 import { createAgentCalls } from '@lictor/server/agent-rpc';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { LICTOR, run, until } from '../support/process.ts';
 import { TestCluster } from './support/cluster.ts';
 import type { ClusterServer } from './support/server.ts';
@@ -198,5 +198,20 @@ describe('auto_encrypt', () => {
     await Promise.all(cluster.servers.map((server) => server.start(...serverFlags(true))));
     await started;
     expect(await until(async () => (await late.fetch('/v1/kv/x?keys')).status === 404, 'it is served')).toBe(true);
+  });
+
+  it('takes a corrected token while it waits, and then reloads for a SIGHUP of that time', async () => {
+    const guarded = await TestCluster.create({ servers: 1, clients: 1, args: ['-hcl=acl { enabled = true default_policy = "deny" }'] });
+    onTestFinished(() => guarded.stop());
+    const waiting = guarded.clients[0]!;
+    await guarded.servers[0]!.start(...serverFlags(true), '-hcl=acl { tokens { initial_management = "right" } }');
+    writeFileSync(file('token'), 'wrong');
+    const started = waiting.start(...clientFlags(), `-hcl=acl { tokens { agent = { file = "${file('token')}" } } }`);
+    await until(async () => waiting.output.includes('has no certificate yet'), 'it waits');
+    process.kill(waiting.pid!, 'SIGHUP');
+    await until(async () => waiting.output.includes('hangup'), 'it has the signal');
+    writeFileSync(file('token'), 'right');
+    await started;
+    expect(await until(async () => waiting.output.includes('Reloading configuration'), 'it reloads')).toBe(true);
   });
 });

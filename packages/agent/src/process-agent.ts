@@ -1,9 +1,9 @@
 import { type Logger, messageOf } from '@lictor/base';
 import { systemRandom, type Threads } from '@lictor/base/system';
 import { type Agent, createAgent, openAgentTokens, startMetrics } from '@lictor/client-agent/internal';
-import { type AgentTls, type FetchedLayer, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
+import { type AgentTls, type FetchedLayer, loadAgentTls, mergeReloaded, type RuntimeConfig } from '@lictor/config/internal';
 import type { CaProviderFactory } from '@lictor/pki/internal';
-import { API_VERSION, LictorError } from '@lictor/protocol/internal';
+import { API_VERSION, InputError, LictorError } from '@lictor/protocol/internal';
 import { formatInterval, type LogHub } from '@lictor/telemetry';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
 import { startProductionSurveys } from './doctor/production.ts';
@@ -178,6 +178,7 @@ async function startRole(startup: Startup, gossip: Gossip | undefined): Promise<
     wasMember: gossip?.wasMember,
     currentConfig: () => startup.inForce.config,
     agentToken: () => tokens.forAgent(),
+    rereadTokens: () => rereadTokens(startup),
     replicationToken: () => tokens.get('replication'),
     fetched: stored && { stored, useAgentToken: (token) => tokens.reloadAgentToken(token) },
     serverTiming: options.serverTiming,
@@ -188,6 +189,16 @@ async function startRole(startup: Startup, gossip: Gossip | undefined): Promise<
   onStop(() => role.stop());
   await role.start(options.signal);
   return role;
+}
+
+function rereadTokens({ loadConfig, inForce, tokens, deps }: Startup): void {
+  try {
+    const next = mergeReloaded(inForce.config, loadConfig());
+    inForce.config = Object.freeze({ ...inForce.config, tokens: next.tokens, ...(next.autoConfig && { autoConfig: next.autoConfig }) });
+    tokens.reload(next.tokens);
+  } catch (error) {
+    deps.logger.warn('the tokens cannot be read again', { error: error instanceof InputError ? error.detail : messageOf(error) });
+  }
 }
 
 /**
@@ -206,7 +217,7 @@ async function startLocalAgent(
 ): Promise<Pick<ProcessAgent, 'agent' | 'left'>> {
   const { options, deps } = startup;
   const left = Promise.withResolvers<void>();
-  const agent = createAgent(startup.config, {
+  const agent = createAgent(startup.inForce.config, {
     ...deps,
     server: role.rpc,
     onServersFound: (listener) => role.onServersFound(listener),

@@ -35,6 +35,8 @@ export interface RoleDeps extends CommonDeps {
   readonly currentConfig: () => RuntimeConfig;
   /** Returns the token for the agent's own calls. */
   readonly agentToken: () => Secret;
+  /** Reads the configured tokens again, for a client that waits for its first certificate and so cannot reload yet. */
+  readonly rereadTokens?: (() => void) | undefined;
   /** Returns the token with which a server reads from the primary datacenter. */
   readonly replicationToken: () => Secret;
   /** The settings that this agent has fetched, and the way to put a renewed token among them into use. */

@@ -12,6 +12,7 @@ import type { FetchedSettings, SettingsSource } from './source.ts';
 const SETTINGS: FetchedSettings = { options: { acl: { tokens: { agent: 'canary' } } } };
 
 let dataDir: string;
+let ownHcl: string;
 let storedFile: string;
 let clock: FakeClock;
 let logger: MemoryLogger;
@@ -19,6 +20,7 @@ let stopping: AbortController;
 
 beforeEach(() => {
   dataDir = mkdtempSync(join(tmpdir(), 'lictor-resolve-'));
+  ownHcl = '';
   storedFile = join(dataDir, 'fetched-settings.json');
   [clock, logger, stopping] = [new FakeClock(), new MemoryLogger(), new AbortController()];
 });
@@ -27,7 +29,7 @@ afterEach(() => rmSync(dataDir, { recursive: true }));
 function resolve(fetchSettings: SettingsSource['fetchSettings'], isDevMode = false): Promise<ResolvedConfig> {
   const hclFragments = [`data_dir = ${JSON.stringify(dataDir)} bind_addr = "127.0.0.1"`];
   const loadConfig = (fetched?: FetchedLayer): RuntimeConfig =>
-    loadAgentConfig({ ...NOTHING_REQUESTED, isDevMode, hclFragments, fetched }, systemLoadEnvironment);
+    loadAgentConfig({ ...NOTHING_REQUESTED, isDevMode, hclFragments: [...hclFragments, ownHcl], fetched }, systemLoadEnvironment);
   const inputs = { config: loadConfig(), loadConfig, settingsSource: { fetchSettings }, signal: stopping.signal };
   return resolveConfig(inputs, { clock, random: seededRandom(1), logger });
 }
@@ -47,6 +49,14 @@ describe('a source of settings', () => {
       expect(pauseMs).toBeLessThanOrEqual(1000 * seconds);
     }
     expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('gets the files as they are at each attempt', async () => {
+    const resolved = resolve(({ datacenter }) => (datacenter === 'east' ? Promise.resolve(SETTINGS) : Promise.reject(new Error('wrong'))));
+    ownHcl = 'datacenter = "east"';
+    await clock.advance(1000);
+    expect(loggedErrors()).toEqual(['wrong']);
+    await resolved;
   });
 
   it('has 30 s for an attempt, even if it ignores its signal', async () => {

@@ -56,7 +56,8 @@ export async function resolveConfig(inputs: ConfigInputs, deps: CommonDeps): Pro
     return { settings, layer, config };
   };
   const fetchAndStore = async (): Promise<Merged> => {
-    const fetchAndMerge = async (): Promise<Merged> => merge(await fetchWithinTimeout(source, own, deps.clock, signal));
+    // Each attempt reads the files again, because the agent cannot reload while it waits.
+    const fetchAndMerge = async (): Promise<Merged> => merge(await fetchWithinTimeout(source, loadConfig(), deps.clock, signal));
     const fetched = await keepProcessAlive(retry(fetchAndMerge, deps, signal));
     file.write(fetched.settings);
     logger.info('fetched and stored the settings of this agent');

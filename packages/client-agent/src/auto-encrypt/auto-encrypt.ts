@@ -65,6 +65,8 @@ export interface AutoEncryptDeps {
   /** Calls the servers with the current certificate. */
   readonly server: ServerRpc;
   readonly token: () => Secret;
+  /** Is called before each repeated request for the first certificate. */
+  readonly rereadTokens?: (() => void) | undefined;
   /** Calls `listener` when new servers are found; returns the unsubscriber. */
   readonly onServersFound: (listener: () => void) => () => void;
   /** Puts the identity into use. @throws LictorError when it is invalid */
@@ -150,6 +152,7 @@ export class AutoEncrypt {
         logger.warn('this agent has no certificate yet and waits for the servers to sign one', { retry: `about ${retryMs / 1000}s` });
       }
       await pauseBeforeRetry(clock, random, { atMostMs: 1.5 * retryMs, meanMs: retryMs, onChange: onServersFound, signal });
+      this.#deps.rereadTokens?.();
     }
   }
 

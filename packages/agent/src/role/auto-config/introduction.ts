@@ -16,9 +16,10 @@ import { rpcTlsOf } from '../rpc-tls.ts';
 export type AutoConfig = NonNullable<RuntimeConfig['autoConfig']>;
 
 /** Creates the source of the settings for a client's first start. */
-export function createAutoConfigSource(autoConfig: AutoConfig, deps: CommonDeps & Pick<SystemAdapters, 'routeTo'>): SettingsSource {
+export function createAutoConfigSource(initial: AutoConfig, deps: CommonDeps & Pick<SystemAdapters, 'routeTo'>): SettingsSource {
   return {
     fetchSettings: async (config, signal) => {
+      const autoConfig = config.autoConfig ?? initial;
       // The agent's metrics start later, because they depend on the configuration.
       const calls = createEnrolledCalls(rpcTlsOf(config), { ...deps, metrics: silentMetrics });
       const request = await introductionOf(config, autoConfig);

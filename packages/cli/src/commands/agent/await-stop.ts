@@ -11,6 +11,8 @@ export interface StopDeps {
   readonly io: Io;
   readonly agent: Agent;
   readonly logger: Logger;
+  /** Whether SIGHUP arrived while the agent was starting. */
+  readonly isReloadDue?: boolean;
   /** Resolves when the agent has left, also when the API asked it to. */
   readonly left: Promise<void>;
   /** Resolves with false when all attempts to join the configured members have failed. */
@@ -26,7 +28,7 @@ export interface StopDeps {
  * 2. SIGINT and SIGTERM make the agent leave its cluster when the configuration says so (`skip_leave_on_interrupt`, `leave_on_terminate`).
  *    Otherwise, and at a second signal, the agent stops at once with exit code 1.
  */
-export function awaitStop({ io, agent, logger, left, joined, failed }: StopDeps): Promise<number> {
+export function awaitStop({ io, agent, logger, left, joined, failed, isReloadDue }: StopDeps): Promise<number> {
   return new Promise((resolve) => {
     let isLeaving = false;
     const finish = (code: number): void => {
@@ -65,6 +67,7 @@ export function awaitStop({ io, agent, logger, left, joined, failed }: StopDeps)
       });
     };
     const unsubscribe = io.onSignal(onSignal, ['SIGHUP', 'SIGINT', 'SIGTERM']);
+    if (isReloadDue && !io.signal.aborted) onSignal('SIGHUP');
     // The signal arrived while the agent was starting.
     if (io.signal.aborted) {
       logger.info('Stopping, because a signal arrived during the start');

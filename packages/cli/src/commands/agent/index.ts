@@ -62,9 +62,12 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
   if (!config.log.json) io.stdout.write(`${formatBanner(config, isGossipEncrypted(config))}\n`);
   for (const warning of config.warnings) logger.warn(warning);
   let isStarting = true;
+  let isReloadDue = false;
   // Without a listener SIGHUP would end the process, also while the agent stops.
   const onHangup = (signal: NodeJS.Signals): void => {
-    if (signal === 'SIGHUP' && isStarting) logger.error('Caught', { signal: 'hangup', error: 'cannot reload before agent started' });
+    if (signal !== 'SIGHUP' || !isStarting) return;
+    isReloadDue = true;
+    logger.info('Caught', { signal: 'hangup', reload: 'once the agent has started' });
   };
   const forgetHangup = io.onSignal(onHangup, ['SIGHUP']);
   try {
@@ -100,7 +103,7 @@ async function runAgent(request: LoadRequest, io: Io): Promise<number> {
     logger.info('Consul agent running!');
     watches.apply(config);
     const stopAutoReload = config.autoReloadConfig ? autoReload(loader, running.agent, systemClock, logger) : undefined;
-    const exitCode = await awaitStop({ ...running, io, logger });
+    const exitCode = await awaitStop({ ...running, io, logger, isReloadDue });
     logger.info('Requesting shutdown');
     stopAutoReload?.();
     watches.stop();
