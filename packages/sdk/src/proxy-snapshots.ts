@@ -1,4 +1,4 @@
-import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import {
   applyChange,
   type ProxySnapshot,
@@ -35,21 +35,34 @@ export async function* followProxySnapshots(
 async function* streamLines(http: HttpClient, request: ProxySnapshotRequest, options: WriteOptions): AsyncGenerator<string> {
   const response = await http.stream('POST', apiPath('agent', 'lictor', 'proxy-snapshot'), { ...options, body: JSON.stringify(request) });
   const body = await http.expectOk(response);
-  const lines = createInterface({ input: body });
+  const silent = new Error('the stream of snapshots is silent');
   // A connection on which not even heartbeats arrive is dead.
-  const watch = () => http.clock.setTimer(MAX_SILENCE_MS, () => lines.close());
+  const watch = () => http.clock.setTimer(MAX_SILENCE_MS, () => body.destroy(silent));
   let silence = watch();
   try {
-    for await (const line of lines) {
+    for await (const line of linesOf(body)) {
       silence.cancel();
       yield line;
       silence = watch();
     }
+  } catch (error) {
+    if (error !== silent) throw error;
   } finally {
     silence.cancel();
-    lines.close();
     body.destroy();
   }
+}
+
+/** Splits a stream at line feeds only. Node's `readline` also splits at U+2028 and U+2029, which JSON allows inside a string. */
+async function* linesOf(body: Readable): AsyncGenerator<string> {
+  let unfinished = '';
+  for await (const chunk of body.setEncoding('utf8') as AsyncIterable<string>) {
+    const lines = chunk.split('\n');
+    lines[0] = unfinished + lines[0];
+    unfinished = lines.pop() ?? '';
+    yield* lines;
+  }
+  if (unfinished !== '') yield unfinished;
 }
 
 /** Parses one line of the stream. The error of `JSON.parse` is dropped, because it quotes the line, which can contain a private key. */

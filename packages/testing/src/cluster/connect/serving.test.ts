@@ -169,6 +169,22 @@ describe('a server', () => {
     expect(callers).toEqual(['web']);
   });
 
+  it('resets a revoked connection, so that its caller cannot take a truncated stream for a complete one', async () => {
+    const { web, api, serve, intend } = await startPrograms();
+    await serve(api.createTlsServer((socket) => socket.pipe(socket)));
+    const socket = await web.connect('api');
+    expect(await echoes(socket)).toBe(true);
+    await Promise.all([expect(text(socket)).rejects.toMatchObject({ code: 'ECONNRESET' }), intend({ Action: 'deny' })]);
+  });
+
+  it('follows rules that contain the line separators of Unicode', async () => {
+    const { web, api, serve, intend, enter } = await startPrograms('http');
+    await serve(api.createServer((_, response) => response.end()));
+    await intend({ ...onlyPaths('/a\u2028b'), Description: 'pasted\u2029text' });
+    await enter('api');
+    await expect.poll(() => get(web)).toMatch(/^403 /);
+  });
+
   it("ignores an ALPN offer that it cannot serve, such as the h2 of Consul's Go programs", async () => {
     const { api, serve, agent } = await startPrograms();
     const port = await serve(api.createTlsServer((socket) => socket.pipe(socket)));
