@@ -1,3 +1,4 @@
+import { FakeClock } from '@lictor/base/testing';
 import { Secret } from '@lictor/protocol/internal';
 import { json, type Responder, startServer, type TestServer } from '@lictor/test-kit';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -17,6 +18,14 @@ afterEach(async () => {
 });
 
 describe('a request', () => {
+  it('that blocks leaves no timer behind, whether it succeeds or fails', async () => {
+    const clock = new FakeClock();
+    await start(({ url }, response) => (url.includes('nodes') ? json(response, []) : void response.destroy()), { clock });
+    await client.catalog.nodes({ index: 7 });
+    await expect(client.catalog.services({ index: 7 })).rejects.toMatchObject({ kind: 'broken' });
+    await expect.poll(() => clock.pendingTimers).toBe(0);
+  });
+
   it('has its options as query parameters and headers of the API', async () => {
     await start((_request, response) => json(response, []));
     await client.catalog.nodes({

@@ -117,7 +117,7 @@ export class HttpClient {
   async stream(method: Method, path: string, options: RequestOptions = {}): Promise<HttpResponse> {
     const datacenter = options.datacenter || this.#config.datacenter;
     const request = this.#request(method, path, { ...this.#applied?.optionsFor(datacenter), ...options });
-    const response = await this.#config.transport.send(request);
+    const response = await (options.index || options.hash ? this.#sendBlocking(request, options) : this.#config.transport.send(request));
     this.#applied?.note(response, datacenter);
     response.body.once('error', () => undefined);
     return response;
@@ -158,7 +158,7 @@ export class HttpClient {
       headers['content-length'] = String(Buffer.byteLength(options.body));
     if (basicAuth !== undefined) headers.authorization = `Basic ${Buffer.from(basicAuth.reveal()).toString('base64')}`;
     query.sort();
-    const signal = this.#deadline(options);
+    const { signal } = options;
     return {
       method,
       path: `${address.pathPrefix}${path}${query.size > 0 ? `?${query.toString()}` : ''}`,
@@ -168,15 +168,22 @@ export class HttpClient {
     };
   }
 
-  /** Returns the signal of a request. It also aborts a blocking query that overruns its wait time, whose connection must be dead. */
-  #deadline(options: QueryOptions): AbortSignal | undefined {
-    if (!options.index && !options.hash) return options.signal;
+  /** Sends a blocking query, and aborts it when it overruns its wait time, because its connection must then be dead. */
+  async #sendBlocking(request: HttpRequest, options: QueryOptions): Promise<HttpResponse> {
     const waitMs = options.waitMs || DEFAULT_WAIT_MS;
     const deadline = new AbortController();
-    this.#config.clock.setTimer(waitMs + waitMs / 16 + DEADLINE_SLACK_MS, () => {
+    const timer = this.#config.clock.setTimer(waitMs + waitMs / 16 + DEADLINE_SLACK_MS, () => {
       deadline.abort(new TransportError('deadline', 'context deadline exceeded'));
     });
-    return options.signal === undefined ? deadline.signal : AbortSignal.any([options.signal, deadline.signal]);
+    const signal = request.signal === undefined ? deadline.signal : AbortSignal.any([request.signal, deadline.signal]);
+    try {
+      const response = await this.#config.transport.send({ ...request, signal });
+      response.body.once('close', () => timer.cancel());
+      return response;
+    } catch (error) {
+      timer.cancel();
+      throw error;
+    }
   }
 }
 
