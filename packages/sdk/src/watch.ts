@@ -1,5 +1,5 @@
 import { type Backoff, type BlockingQuery, backoffMs, type Clock, type Cursor, followQuery, type Random } from '@lictor/base';
-import { systemClock, systemRandom } from '@lictor/base/system';
+import { keepProcessAlive, systemClock, systemRandom } from '@lictor/base/system';
 import { TransportError } from './errors.ts';
 import type { Answer, QueryMeta, QueryOptions } from './query.ts';
 
@@ -75,5 +75,10 @@ async function* followChanges<T>(
     newsIntervalMs: NEWS_INTERVAL_MS,
     idleIntervalMs: IDLE_INTERVAL_MS,
   };
-  for await (const { answer, isNews } of followQuery(query, clock, signal)) if (isNews) yield answer;
+  const rounds = followQuery(query, clock, signal);
+  for (;;) {
+    const { done, value: round } = await keepProcessAlive(rounds.next());
+    if (done) return;
+    if (round.isNews) yield round.answer;
+  }
 }

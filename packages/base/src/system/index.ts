@@ -6,6 +6,7 @@ export { writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
 export { takesReservedDescriptor } from './descriptors.ts';
 export { freePort, isPortFree } from './free-ports.ts';
+export { keepProcessAlive } from './keep-alive.ts';
 export { killGroup } from './kill-group.ts';
 export { loadDropPageCache, loadMallocTrim } from './libc.ts';
 export { malformedAnswerText, readAnswer, refusedAnswerBytes } from './http-answer.ts';

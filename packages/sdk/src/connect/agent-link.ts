@@ -1,4 +1,5 @@
 import { type Clock, type Logger, type Random, silentLogger, toError } from '@lictor/base';
+import { keepProcessAlive } from '@lictor/base/system';
 import { AuditLog, TrafficMeter, withInstance } from '@lictor/mesh/internal';
 import { type ProxySnapshot, upstreamId, type UpstreamName } from '@lictor/protocol/internal';
 import { type InboundRules, MeshRuntime, SnapshotFeed, type Upstream } from '@lictor/traffic/internal';
@@ -136,7 +137,7 @@ export class AgentLink {
     const unwatch = this.watch(check);
     signal?.addEventListener('abort', check);
     check();
-    return promise.finally(() => {
+    return keepProcessAlive(promise).finally(() => {
       unwatch();
       signal?.removeEventListener('abort', check);
     });

@@ -8,3 +8,5 @@ export const WAIT_MS = 15_000;
 /** Delay between attempts while a lock-delay is in force. */
 export const RETRY_MS = 5_000;
 export const MONITOR_RETRY_MS = 2_000;
+/** The longest wait for the release of a lock or the end of a session. Without an answer, the session expires after its TTL. */
+export const RELEASE_TIMEOUT_MS = 15_000;

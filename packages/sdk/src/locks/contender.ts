@@ -1,10 +1,11 @@
-import { sleep } from '@lictor/base';
+import { doneWithin, sleep } from '@lictor/base';
+import { keepProcessAlive } from '@lictor/base/system';
 import type { LictorClient } from '../client.ts';
 import { isRetryable } from '../errors.ts';
 import type { QueryOptions } from '../query.ts';
-import { MONITOR_RETRY_MS, SESSION_TTL_MS, WAIT_MS } from './constants.ts';
+import { MONITOR_RETRY_MS, RELEASE_TIMEOUT_MS, SESSION_TTL_MS, WAIT_MS } from './constants.ts';
 import { HeldSession } from './held-session.ts';
-import { LockError, withErrorPrefix } from './lock-error.ts';
+import { LockError, sessionEnded, withErrorPrefix } from './lock-error.ts';
 
 /** The options that locks and semaphores share. */
 export interface LockingOptions {
@@ -27,6 +28,9 @@ export type LostSignal = AbortSignal;
 
 /** Reads the holder and tries to acquire a free lock. Returns true when acquired, else the index to block on, or 0 for none. */
 type Attempt = (query: QueryOptions) => Promise<true | number>;
+
+/** Waits until the session holds the lock. Returns false when it gives up, as it does when the signal is aborted. */
+type Contend = (sessionId: string, signal: AbortSignal) => Promise<boolean>;
 
 /** Reads whether the session still holds the lock. Returns the index to block on, or false when the lock is lost. */
 export type HoldCheck = (sessionId: string, query: QueryOptions) => Promise<false | number>;
@@ -54,25 +58,42 @@ export class Contender {
     if (this.#holding !== undefined) throw new LockError('held', `${this.#kind} already held`);
   }
 
-  /** Calls `acquires` with a new session, which is destroyed unless it then holds the lock. @throws LockError */
-  async acquire(acquires: (sessionId: string) => Promise<boolean>, check: HoldCheck): Promise<LostSignal | undefined> {
+  /** Calls `contend` with a new session, which is destroyed unless it then holds the lock. @throws LockError */
+  async acquire(contend: Contend, check: HoldCheck, signal: AbortSignal = new AbortController().signal): Promise<LostSignal | undefined> {
     this.assertNotHeld();
+    const session = await this.#createSession(signal);
+    if (session === undefined) return undefined;
+    try {
+      const acquired = await keepProcessAlive(contend(session.id, AbortSignal.any([signal, session.lost])));
+      if (session.lost.aborted) throw sessionEnded();
+      return acquired ? this.#hold(session, check) : undefined;
+    } finally {
+      if (this.#holding?.session !== session) await session.end();
+    }
+  }
+
+  /** Returns undefined when `signal` is aborted. @throws LockError */
+  async #createSession(signal: AbortSignal): Promise<HeldSession | undefined> {
     const { sessionName = `Consul API ${this.#kind}`, sessionTtlMs = SESSION_TTL_MS } = this.#options;
     const definition = { Name: sessionName, ...KINDS[this.#kind].session };
-    const session = await withErrorPrefix('failed to create session', () => HeldSession.create(this.#client, definition, sessionTtlMs));
-    let acquired = false;
     try {
-      acquired = await acquires(session.id);
-    } finally {
-      if (!acquired) await session.end();
+      return await withErrorPrefix('failed to create session', () => HeldSession.create(this.#client, definition, sessionTtlMs, signal));
+    } catch (error) {
+      if (signal.aborted) return undefined;
+      throw error;
     }
-    if (!acquired) return undefined;
+  }
 
+  #hold(session: HeldSession, check: HoldCheck): LostSignal {
+    // A concurrent call may have taken another slot, and `release` gives up only one.
+    this.assertNotHeld();
     const released = new AbortController();
     const lost = new AbortController();
     this.#holding = { session, released };
     const stop = AbortSignal.any([released.signal, session.lost]);
-    void this.#monitor(session.id, check, stop).then(() => lost.abort(new LockError('not-held', KINDS[this.#kind].lossMessage)));
+    void keepProcessAlive(this.#monitor(session.id, check, stop)).then(() =>
+      lost.abort(new LockError('not-held', KINDS[this.#kind].lossMessage)),
+    );
     return lost.signal;
   }
 
@@ -83,27 +104,28 @@ export class Contender {
     this.#holding = undefined;
     released.abort();
     try {
-      await giveUp(session.id);
+      const isAnswered = await doneWithin(this.#client.clock, RELEASE_TIMEOUT_MS, giveUp(session.id));
+      if (!isAnswered) throw new LockError('failed', 'the agent has not answered the release');
     } finally {
       await session.end();
     }
   }
 
   /** Repeats attempts until one succeeds. Returns false when `signal` is aborted or, with `tryOnce`, the time has passed. */
-  async repeat(signal: AbortSignal | undefined, attempt: Attempt): Promise<boolean> {
+  async repeat(signal: AbortSignal, attempt: Attempt): Promise<boolean> {
     const { waitMs = WAIT_MS, tryOnce = false } = this.#options;
     const { clock } = this.#client;
     const startedMs = clock.monotonic();
     let index = 0;
-    for (let attempts = 0; !signal?.aborted; attempts++) {
+    for (let attempts = 0; !signal.aborted; attempts++) {
       const leftMs = tryOnce && attempts > 0 ? waitMs - (clock.monotonic() - startedMs) : waitMs;
       if (leftMs < 0 || (tryOnce && attempts > 0 && leftMs === 0)) return false;
       try {
-        const outcome = await attempt({ waitMs: leftMs, ...(index > 0 ? { index } : {}), ...(signal === undefined ? {} : { signal }) });
+        const outcome = await attempt({ waitMs: leftMs, ...(index > 0 ? { index } : {}), signal });
         if (outcome === true) return true;
         index = outcome;
       } catch (error) {
-        if (signal?.aborted) return false;
+        if (signal.aborted) return false;
         throw error;
       }
     }

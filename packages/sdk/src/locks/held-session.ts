@@ -1,7 +1,8 @@
-import { sleep, type Timer } from '@lictor/base';
+import { doneWithin, sleep, type Timer } from '@lictor/base';
 import { formatDuration, parseDuration } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import type { SessionDefinition } from '../endpoints/session.ts';
+import { RELEASE_TIMEOUT_MS } from './constants.ts';
 
 const RETRY_MS = 1_000;
 /** Servers end a session twice its TTL after the last renewal. Its holder gives up earlier, and so has time to stop its work. */
@@ -23,8 +24,8 @@ export class HeldSession {
     this.#renewing = this.#renew(ttlMs);
   }
 
-  static async create(client: LictorClient, definition: SessionDefinition, ttlMs: number): Promise<HeldSession> {
-    const id = await client.session.create({ ...definition, TTL: formatDuration(ttlMs) });
+  static async create(client: LictorClient, definition: SessionDefinition, ttlMs: number, signal?: AbortSignal): Promise<HeldSession> {
+    const id = await client.session.create({ ...definition, TTL: formatDuration(ttlMs) }, signal && { signal });
     return new HeldSession(client, id, ttlMs);
   }
 
@@ -32,7 +33,7 @@ export class HeldSession {
   async end(): Promise<void> {
     this.#ended.abort();
     await this.#renewing;
-    await this.#client.session.destroy(this.id).catch(() => undefined);
+    await doneWithin(this.#client.clock, RELEASE_TIMEOUT_MS, this.#client.session.destroy(this.id)).catch(() => undefined);
   }
 
   async #renew(initialTtlMs: number): Promise<void> {

@@ -19,6 +19,10 @@ export class LockError extends Error {
   }
 }
 
+export function sessionEnded(): LockError {
+  return new LockError('failed', 'the session has ended during the wait');
+}
+
 /** Prefixes the message of an error that `action` throws with `context`. */
 export async function withErrorPrefix<T>(context: string, action: () => Promise<T>): Promise<T> {
   try {

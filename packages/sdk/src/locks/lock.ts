@@ -27,7 +27,7 @@ export class Lock {
 
   /** Waits for the lock. Returns undefined when `signal` is aborted or, with `tryOnce`, the time has passed. @throws LockError */
   acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
-    return this.#contender.acquire((id) => this.#contend(id, signal), this.#check);
+    return this.#contender.acquire((id, stop) => this.#contend(id, stop), this.#check, signal);
   }
 
   /** Releases the lock. @throws LockError */
@@ -49,7 +49,7 @@ export class Lock {
     if (!removed) throw new LockError('in-use', 'Lock in use');
   }
 
-  #contend(sessionId: string, signal: AbortSignal | undefined): Promise<boolean> {
+  #contend(sessionId: string, signal: AbortSignal): Promise<boolean> {
     const { key, value = '' } = this.#options;
     const { kv } = this.#client;
     return this.#contender.repeat(signal, async (query) => {
@@ -66,8 +66,8 @@ export class Lock {
    * Returns the index to block on when another client holds the lock. A refusal without a holder means that a lock-delay is in force, whose
    * end changes no index, so this method then sleeps and returns 0.
    */
-  async #afterRefusal(signal: AbortSignal | undefined): Promise<number> {
-    const { value, meta } = await this.#client.kv.get(this.#options.key, signal === undefined ? {} : { signal });
+  async #afterRefusal(signal: AbortSignal): Promise<number> {
+    const { value, meta } = await this.#client.kv.get(this.#options.key, { signal });
     if (value !== undefined && value.Session !== '') return meta.index;
     await sleep(this.#client.clock, RETRY_MS, signal);
     return 0;

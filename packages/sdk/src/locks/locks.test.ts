@@ -1,3 +1,4 @@
+import { messageOf } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -19,6 +20,54 @@ afterEach(async () => {
   await server.close();
 });
 
+async function useFakeClock(): Promise<FakeClock> {
+  const clock = new FakeClock();
+  await client.close();
+  client = createClient({ address: server.address, clock });
+  return clock;
+}
+
+/** Whether a contender is waiting. The reads of a holder have no wait time. */
+const isWaiting = (): boolean => server.requests.some(({ url }) => /index=.*wait=/.test(url));
+
+describe.each([
+  ['lock', () => new Lock(client, { key: 'k', waitMs: 600_000 })],
+  ['semaphore', () => new Semaphore(client, { prefix: 'k', limit: 1, waitMs: 600_000 })],
+])('a contender for a %s', (_, create) => {
+  it('stops waiting when its renewals hang', async () => {
+    const clock = await useFakeClock();
+    await create().acquire();
+    const outcome = create().acquire().catch(messageOf);
+    await until(isWaiting);
+    server.fallSilent();
+    await clock.advance(22_500);
+    await until(() => server.requests.some(({ url }) => url.includes('/destroy/')));
+    await clock.advance(15_000);
+    expect(await outcome).toBe('the session has ended during the wait');
+  });
+
+  it('can be cancelled while the agent does not answer', async () => {
+    server.fallSilent();
+    const stop = new AbortController();
+    const acquiring = create().acquire(stop.signal);
+    await until(() => server.requests.length > 0);
+    stop.abort();
+    expect(await acquiring).toBeUndefined();
+  });
+
+  it('gives up a release that the agent does not answer', async () => {
+    const clock = await useFakeClock();
+    const holder = create();
+    await holder.acquire();
+    server.fallSilent();
+    const outcome = holder.release().catch(messageOf);
+    await clock.advance(15_000);
+    await until(() => server.requests.some(({ url }) => url.includes('/destroy/')));
+    await clock.advance(15_000);
+    expect(await outcome).toBe('the agent has not answered the release');
+  });
+});
+
 describe('a lock', () => {
   it('is a key that a session holds, with the flag that all clients share', async () => {
     const lock = new Lock(client, { key: 'job/.lock' });
@@ -33,9 +82,7 @@ describe('a lock', () => {
   });
 
   it('is lost before its session expires when renewals hang', async () => {
-    const clock = new FakeClock();
-    await client.close();
-    client = createClient({ address: server.address, clock });
+    const clock = await useFakeClock();
     const lost = await new Lock(client, { key: 'k', sessionTtlMs: 10_000 }).acquire();
     server.fallSilent();
     await clock.advance(14_000);
@@ -45,9 +92,7 @@ describe('a lock', () => {
   });
 
   it('needs no renewal without a TTL', async () => {
-    const clock = new FakeClock();
-    await client.close();
-    client = createClient({ address: server.address, clock });
+    const clock = await useFakeClock();
     const lost = await new Lock(client, { key: 'k', sessionTtlMs: 0 }).acquire();
     await clock.advance(60_000);
     await client.kv.get('k');
@@ -134,6 +179,31 @@ describe('a semaphore', () => {
     await second.acquire();
     expect(server.entries.get('sem/.lock')?.value).not.toContain(dead);
     await second.release();
+  });
+
+  it('gives no slot to a contender whose session has ended', async () => {
+    const first = new Semaphore(client, { prefix: 'sem', limit: 1 });
+    await first.acquire();
+    const outcome = new Semaphore(client, { prefix: 'sem', limit: 1 }).acquire().catch(messageOf);
+    await until(isWaiting);
+    server.invalidate([...server.sessions][1] ?? '');
+    await first.release();
+    expect(await outcome).toBe('the session has ended during the wait');
+  });
+
+  it('keeps only one slot after concurrent calls of one object', async () => {
+    const semaphore = new Semaphore(client, { prefix: 'sem', limit: 2 });
+    const outcomes = await Promise.allSettled([semaphore.acquire(), semaphore.acquire()]);
+    await semaphore.release();
+    expect(server.sessions.size).toBe(0);
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'held' } }]);
+  });
+
+  it('finds its entries under a prefix with repeated slashes', async () => {
+    const prefix = 'a//b';
+    await new Semaphore(client, { prefix: 'a/b', limit: 2 }).acquire();
+    await new Semaphore(client, { prefix, limit: 2 }).acquire();
+    expect(await new Semaphore(client, { prefix, limit: 2, tryOnce: true, waitMs: 1 }).acquire()).toBeUndefined();
   });
 
   it('refuses a client with a different limit', async () => {

@@ -5,7 +5,7 @@ import type { KvEntry } from '@lictor/protocol/internal';
 import type { LictorClient } from '../client.ts';
 import { SEMAPHORE_FLAG, SEMAPHORE_KEY } from './constants.ts';
 import { Contender, type HoldCheck, type LockingOptions, type LostSignal } from './contender.ts';
-import { LockError, withErrorPrefix } from './lock-error.ts';
+import { LockError, sessionEnded, withErrorPrefix } from './lock-error.ts';
 
 export interface SemaphoreOptions extends LockingOptions {
   /** The KV prefix under which the coordinating entry and one entry for each contender are stored. */
@@ -34,14 +34,15 @@ export class Semaphore {
     if (options.prefix === '') throw new LockError('failed', 'missing prefix');
     if (!(options.limit > 0)) throw new LockError('failed', 'semaphore limit must be positive');
     this.#client = client;
-    this.#options = options;
+    // The keys are joined as paths, so a read finds them only under the prefix in the same form.
+    this.#options = { ...options, prefix: posix.normalize(options.prefix) };
     this.#contender = new Contender('Semaphore', client, options);
     this.#key = posix.join(options.prefix, SEMAPHORE_KEY);
   }
 
   /** Waits for a slot. Returns undefined when `signal` is aborted or, with `tryOnce`, the time has passed. @throws LockError */
   acquire(signal?: AbortSignal): Promise<LostSignal | undefined> {
-    return this.#contender.acquire((id) => this.#contend(id, signal), this.#check);
+    return this.#contender.acquire((id, stop) => this.#contend(id, stop), this.#check, signal);
   }
 
   /** Releases the slot. @throws LockError */
@@ -72,7 +73,7 @@ export class Semaphore {
     if (!removed) throw new LockError('in-use', 'Semaphore in use');
   }
 
-  async #contend(sessionId: string, signal: AbortSignal | undefined): Promise<boolean> {
+  async #contend(sessionId: string, signal: AbortSignal): Promise<boolean> {
     const { prefix, limit, value = '' } = this.#options;
     const { kv } = this.#client;
     const contender = posix.join(prefix, sessionId);
@@ -87,6 +88,8 @@ export class Semaphore {
       if (slots.limit !== limit) {
         throw new LockError('limit-conflict', `semaphore limit conflict (lock: ${slots.limit}, local: ${limit})`);
       }
+      // The others do not count a holder without a session, so its slot would exceed the limit.
+      if (!entries.some(({ Session }) => Session === sessionId)) throw sessionEnded();
       if (slots.holders.size >= limit) return meta.index;
       slots.holders.add(sessionId);
       return (await withErrorPrefix('failed to update lock', () => this.#swap(slots, entry))) || 0;
