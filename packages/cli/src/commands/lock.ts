@@ -6,7 +6,10 @@ import { type ChildOptions, type RunningChild, startChild } from '../framework/c
 import { CommandFailure, defineApiCommand, describeError, EXIT, withErrorPrefix } from '../framework/command.ts';
 import { booleanFlag, durationFlag, type FlagValues, integerFlag, stringFlag } from '../framework/flags.ts';
 import { serverFlags } from '../framework/http-flags.ts';
-import { type Io, print, printError, stopRequested } from '../framework/io.ts';
+import { type Io, print, printError } from '../framework/io.ts';
+import { ProcessTree } from '../framework/process-tree.ts';
+import { ignoresHangup } from '../framework/signals.ts';
+import { withoutLeadingSlash } from '../text/key.ts';
 
 /** The key of a lock and the coordinating key of a semaphore, so that both on one prefix exclude each other. */
 const LOCK_KEY = '.lock';
@@ -55,7 +58,7 @@ Usage: {program} lock [options] PREFIX PROGRAM...
     if (rawPrefix === undefined || program.length === 0) throw new CommandFailure('Key prefix and child command must be specified');
     if (timeoutMs < 0) throw new CommandFailure('Timeout must be positive');
     if (flags['monitor-retry'] < 0) throw new CommandFailure("Number for 'monitor-retry' must be >= 0");
-    const prefix = rawPrefix.replace(/^\//, '');
+    const prefix = withoutLeadingSlash(rawPrefix);
     const connected = client();
     await withErrorPrefix('Error querying Consul agent', () => connected.agent.self());
     const locking = await withErrorPrefix('Lock setup failed', async () =>
@@ -65,7 +68,7 @@ Usage: {program} lock [options] PREFIX PROGRAM...
     logStep('Attempting lock acquisition');
     // SIGHUP is forwarded to the program once it runs. Until then SIGHUP stops this command gracefully, so that the lock is released.
     const hangup = new AbortController();
-    const stopHandlingHangups = io.onSignal(() => hangup.abort(), ['SIGHUP']);
+    const stopHandlingHangups = io.onSignal(() => hangup.abort(), ignoresHangup(io.env) ? [] : ['SIGHUP']);
     const stopped = AbortSignal.any([io.signal, hangup.signal]);
     const lost = await withErrorPrefix('Lock acquisition failed', () => locking.acquire(stopped));
     if (lost === undefined) throw new CommandFailure('Shutdown triggered or timeout during lock acquisition');
@@ -125,26 +128,37 @@ async function runWhileHeld(
     return failure !== undefined;
   });
   const stop = AbortSignal.any([stopped, lost]);
-  const outcome = await Promise.race([reported, stopRequested({ signal: stop })]);
+  const outcome = await Promise.race([reported, processesAt(stop, child)]);
   if (typeof outcome === 'boolean') {
     logStep('Child terminated, releasing lock');
     return outcome;
   }
   logStep(stopped.aborted ? 'Shutdown triggered, killing child' : 'Lock lost, killing child');
-  await killChild(child, logStep);
+  await killChild(child, outcome, logStep);
   return false;
 }
 
-async function killChild(child: RunningChild, logStep: (text: string) => void): Promise<void> {
+/** Lists the program's processes at the moment of the abort. Just after it, a forwarded signal may end the shell that links them. */
+function processesAt(stop: AbortSignal, { pid }: RunningChild): Promise<ProcessTree> {
+  return new Promise((resolve) => {
+    const list = (): void => resolve(new ProcessTree(pid));
+    if (stop.aborted) list();
+    else stop.addEventListener('abort', list, { once: true });
+  });
+}
+
+/** Ends all processes of the program. A shell does not pass SIGTERM on, and its command must not go on without the lock. */
+async function killChild(child: RunningChild, processes: ProcessTree, logStep: (text: string) => void): Promise<void> {
+  // A third signal ends this process at once.
+  const kill = (): void => processes.kill();
+  process.once('exit', kill);
   logStep(`Terminating child pid ${child.pid}`);
-  child.kill('SIGTERM');
-  if (await doneWithin(systemClock, KILL_GRACE_MS, child.ended)) {
-    logStep('Child terminated');
-    return;
-  }
+  const hasEnded = await doneWithin(systemClock, KILL_GRACE_MS, Promise.all([processes.terminate(), child.ended]));
+  process.off('exit', kill);
+  if (hasEnded) return logStep('Child terminated');
   logStep(`Child did not exit after grace period of ${KILL_GRACE_MS / 1000}s`);
   logStep(`Killing child pid ${child.pid}`);
-  child.kill('SIGKILL');
+  kill();
 }
 
 async function cleanUp(locking: Locking, logStep: (text: string) => void): Promise<void> {

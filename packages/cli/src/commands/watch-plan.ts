@@ -5,6 +5,7 @@ import { type Answer, eventIndex, type LictorClient, type QueryOptions, type Use
 import { indexCursorOf, stringifyJson } from '@lictor/sdk/internal';
 import { CommandFailure } from '../framework/command.ts';
 import { sortMaps } from '../text/go-maps.ts';
+import { withoutLeadingSlash } from '../text/key.ts';
 
 /** The flags of `watch`, or the keys of a watch in an agent's configuration. */
 export interface WatchParameters {
@@ -110,11 +111,14 @@ function queryFor(
   switch (type) {
     case 'key':
       if (key === '') throw new CommandFailure('Must specify a single key to watch');
-      return async (options) => mapped(await client().kv.get(key, options), (entry) => (entry === undefined ? null : viewEntry(entry)));
+      return async (options) =>
+        mapped(await client().kv.get(withoutLeadingSlash(key), options), (entry) => (entry === undefined ? null : viewEntry(entry)));
     case 'keyprefix':
       if (prefix === '') throw new CommandFailure('Must specify a single prefix to watch');
       return async (options) =>
-        mapped(await client().kv.list(prefix, options), (entries) => (entries.length === 0 ? null : entries.map(viewEntry)));
+        mapped(await client().kv.list(withoutLeadingSlash(prefix), options), (entries) =>
+          entries.length === 0 ? null : entries.map(viewEntry),
+        );
     case 'services':
       return (options) => client().catalog.services({ ...options, filter });
     case 'nodes':

@@ -1,6 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Io } from './io.ts';
+import { ignoresHangup } from './signals.ts';
+
+/** Node resets the signals of its children, so under `nohup` a shell ignores SIGHUP again and then becomes the program. */
+const IGNORE_HANGUP = ['/bin/sh', '-c', 'trap "" HUP; exec "$@"', 'sh'];
 
 export interface ChildOptions {
   /** With `shell` the words are one command line for `$SHELL -c` (or /bin/sh); without it they are a program and its arguments. */
@@ -16,7 +20,7 @@ export interface ChildOptions {
 export type ChildIo = Pick<Io, 'env' | 'cwd' | 'stdout' | 'stderr' | 'onSignal' | 'inheritsProcess'>;
 
 export interface RunningChild {
-  readonly pid: number | undefined;
+  readonly pid: number;
   /** Resolves with undefined after success, or with the reason in Go's words: `exit status 1`, `signal: killed`. It never rejects. */
   readonly ended: Promise<string | undefined>;
   /** Resolves with the status that a shell would report: the exit code, or 128 and the number of the signal. */
@@ -26,7 +30,8 @@ export interface RunningChild {
 
 /** Starts a program that shares this process's output and receives its signals. @throws Error */
 export async function startChild(words: readonly string[], io: ChildIo, options: ChildOptions): Promise<RunningChild> {
-  const [program = '', ...args] = options.shell ? [io.env.SHELL || '/bin/sh', '-c', words.join(' ')] : words;
+  const command = options.shell ? [io.env.SHELL || '/bin/sh', '-c', words.join(' ')] : words;
+  const [program = '', ...args] = ignoresHangup(io.env) ? [...IGNORE_HANGUP, ...command] : command;
   const stdin = options.input === undefined ? (options.passStdin ? 'inherit' : 'ignore') : 'pipe';
   const output = io.inheritsProcess ? 'inherit' : 'pipe';
   const child = spawn(program, args, { cwd: io.cwd, env: { ...io.env, ...options.env }, stdio: [stdin, output, output] });
@@ -48,7 +53,7 @@ export async function startChild(words: readonly string[], io: ChildIo, options:
     child.stdin?.end(options.input);
   }
   const status = ended.then(() => (child.signalCode === null ? (child.exitCode ?? 1) : 128 + constants.signals[child.signalCode]));
-  return { pid: child.pid, ended, status, kill: (signal) => void child.kill(signal) };
+  return { pid: child.pid as number, ended, status, kill: (signal) => void child.kill(signal) };
 }
 
 function forwardOutput(child: ChildProcess, io: ChildIo): void {

@@ -44,8 +44,8 @@ function ignore(signal: NodeJS.Signals): void {
 }
 
 /** Node resets the signals that `nohup` has set to be ignored. The `lictor` script records it in this variable. */
-function ignoresHangup(): boolean {
-  return process.env.LICTOR_IGNORES_HANGUP === '1';
+export function ignoresHangup(env: Io['env'] = process.env): boolean {
+  return env.LICTOR_IGNORES_HANGUP === '1';
 }
 
 /** A SIGUSR1 that arrived while Node itself was starting has opened the debugger already. One that `--inspect` has opened stays. */

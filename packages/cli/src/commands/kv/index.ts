@@ -7,6 +7,7 @@ import { booleanFlag, stringFlag, uint64Flag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { type Io, print } from '../../framework/io.ts';
 import { decodeBase64 } from '../../text/base64.ts';
+import { withoutLeadingSlash } from '../../text/key.ts';
 
 const LABEL_WIDTH = 17;
 
@@ -233,5 +234,5 @@ function decodeArgument(data: Uint8Array): Uint8Array {
 /** The optional KEY or PREFIX. A leading slash is dropped, as in Consul. */
 function keyArgument(args: readonly string[]): string {
   limitArguments(args, 1);
-  return (args[0] ?? '').replace(/^\//, '');
+  return withoutLeadingSlash(args[0] ?? '');
 }
