@@ -119,6 +119,23 @@ describe('lock', () => {
     expect(stdout).toContain('got TERM\n');
   });
 
+  it.runIf(process.platform === 'linux')('also ends a program that its shell leaves behind', async () => {
+    writeFileSync(join(folder, 'job.sh'), 'trap "echo got TERM; exit" TERM; touch nested; while [ -e nested ]; do sleep 0.05; done');
+    const running = lictor(['lock', 'jobs/g', 'sh job.sh; echo done']);
+    await until(async () => exists('nested'));
+    await lictor('kv delete jobs/g/.lock');
+    expect((await running).stdout).toBe('got TERM\n');
+  });
+
+  it('neither stops nor ends its program at a hangup under nohup', async () => {
+    const onSignal: RunOptions['onSignal'] = (listener, signals) => {
+      if (signals?.includes('SIGHUP')) listener('SIGHUP');
+      return () => undefined;
+    };
+    const result = await lictor(['lock', 'jobs/n', 'kill -HUP $$; echo survived'], { env: { LICTOR_IGNORES_HANGUP: '1' }, onSignal });
+    expect(result).toEqual({ exitCode: 0, stdout: 'survived\n', stderr: '' });
+  });
+
   it('lets -n holders in', async () => {
     const running = [1, 2].map((n) => lictor(['lock', '-n=2', 'jobs/f', `touch in${n}; while [ ! -e in${3 - n} ]; do sleep 0.02; done`]));
     expect((await Promise.all(running)).map(({ exitCode }) => exitCode)).toEqual([0, 0]);
@@ -126,6 +143,11 @@ describe('lock', () => {
 });
 
 describe('watch', () => {
+  it.each(['key -key=/app/color', 'keyprefix -prefix=/app/', 'keyprefix -prefix=/'])('drops the leading slash of %s', async (flags) => {
+    await lictor('kv put app/color blue');
+    expect((await lictor(`watch -type=${flags}`)).stdout).toContain('"Key": "app/color"');
+  });
+
   it('runs its program after every change until it is stopped', async () => {
     const out = join(folder, 'seen');
     const watcher = stoppable();
@@ -224,6 +246,28 @@ describe('an agent with the commands', () => {
     expect((await lictor('config write -', { stdin: 'Kind = "service-defaults"\nNome = "db"\n' })).stderr).toContain(
       'invalid config key "Nome"',
     );
+  });
+
+  it("never takes a peer's service for the local one", async () => {
+    const sources = '[{ name = "*" action = "deny" }, { name = 360 peer = "east" action = "allow" }]';
+    await lictor('config write -', { stdin: `kind = "service-intentions" name = "shared" sources = ${sources}` });
+    expect((await lictor('intention create peer:east/default/360 shared')).stderr).toContain('can name a peer');
+    expect((await lictor('intention create other/default/360 shared')).stderr).toContain('only the partition "default"');
+    expect((await lictor('intention check 360 shared')).stdout).toBe('Denied\n');
+    expect((await lictor('intention list')).stdout).toMatch(/peer:east\/360 +allow +shared/);
+    expect((await lictor('intention match shared')).stdout).toContain('peer:east/360 => shared (allow)');
+    expect((await lictor('intention explain peer:east/360 shared')).stdout).toMatch(/decides +peer:east\/360 => shared/);
+  });
+
+  it('sends free-form settings as they are written', async () => {
+    const Config = { a_b: { x: 0 }, ab: { y: false } };
+    const proxy = { envoy_extensions: [{ Name: 'builtin/property-override', Arguments: Config }] };
+    writeFileSync(join(folder, 'free.json'), JSON.stringify({ service: { name: 'free', kind: 'mesh-gateway', port: 1, proxy } }));
+    await lictor(['services', 'register', join(folder, 'free.json')]);
+    const services: unknown = await (await fetch(`http://${agent.address}/v1/agent/services`)).json();
+    expect(services).toHaveProperty('free.Proxy.EnvoyExtensions.0.Arguments', Config);
+    await lictor('config write -', { stdin: JSON.stringify({ Kind: 'proxy-defaults', Name: 'global', Config }) });
+    expect(JSON.parse((await lictor('config read -kind proxy-defaults -name global')).stdout)).toMatchObject({ Config });
   });
 
   it('sends its log lines as they are written', async () => {

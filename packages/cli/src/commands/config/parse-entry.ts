@@ -46,18 +46,23 @@ function onlyWritten(value: unknown, written: unknown): unknown {
   }
   if (!isObject(value) || typeof written !== 'object' || written === null) return value;
   const members: object = Array.isArray(written) ? Object.assign({}, ...(written as object[])) : written;
-  const byName = new Map(Object.entries(members).map(([name, member]) => [foldKey(name), member as unknown]));
+  // The exact name takes precedence, because a map may have keys that differ only in case or underscores.
+  const exact = new Map<string, unknown>(Object.entries(members));
+  const byName = new Map([...exact].map(([name, member]) => [foldKey(name), member]));
   const kept = Object.entries(value).filter(([name]) => byName.has(foldKey(name)));
-  return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, byName.get(foldKey(name)))]));
+  return Object.fromEntries(kept.map(([name, member]) => [name, onlyWritten(member, exact.get(name) ?? byName.get(foldKey(name)))]));
 }
 
-/** Pairs each item with its written form, by name where it has one, because parsing sorts the sources of intentions by precedence. */
+/**
+ * Pairs each item with its written form by name, because parsing sorts the sources of intentions by precedence. An item without a match gets
+ * undefined, and so keeps all its fields.
+ */
 function pairItems(values: readonly unknown[], written: readonly unknown[]): (readonly [unknown, unknown])[] {
-  const nameOf = (item: unknown): unknown =>
-    isObject(item) ? Object.entries(item).find(([key]) => foldKey(key) === 'name')?.[1] : undefined;
-  const left = [...written];
-  return values.map((value) => {
-    const position = nameOf(value) === undefined ? 0 : left.findIndex((item) => nameOf(item) === nameOf(value));
-    return [value, left.splice(Math.max(0, position), 1)[0]];
-  });
+  const byName = Map.groupBy(written, nameOf);
+  return values.map((value) => [value, byName.get(nameOf(value))?.shift()]);
+}
+
+function nameOf(item: unknown): string {
+  const name = isObject(item) ? Object.entries(item).find(([key]) => foldKey(key) === 'name')?.[1] : undefined;
+  return typeof name === 'string' || typeof name === 'number' ? String(name) : '';
 }

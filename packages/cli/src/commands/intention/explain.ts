@@ -17,7 +17,7 @@ import { formatFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags, tenancyFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { formatIntention } from './shared.ts';
+import { callerName, formatIntention } from './shared.ts';
 
 interface Explanation {
   readonly decision: Decision;
@@ -118,8 +118,9 @@ async function explain(
   agentDecision: Decision | undefined,
 ): Promise<Explanation> {
   const intentions = found.map((intention) => ({ ...intention, ID: intention.ID ?? '' }));
+  const { name, peer = '' } = agentDecision?.source ?? { name: source };
   const candidates = intentions
-    .filter(({ SourceName, SourcePeer }) => !SourcePeer && (SourceName === WILDCARD || isSameName(SourceName, source)))
+    .filter(({ SourceName, SourcePeer = '' }) => SourcePeer === peer && (SourceName === WILDCARD || isSameName(SourceName, name)))
     .sort(compareIntentions);
   const question = { source: { name: source }, destination, intentions, ...(request === undefined ? {} : { request }) };
   // The agent's answer shows the default policy when no rule decides. When a rule decides, the default only matters if none of its
@@ -143,7 +144,7 @@ function formatPretty({ decision, candidates, dependsOnRequest }: Explanation): 
   const rule = describeRule({ Rule: decision.ruleId, Reason: decision.reason }, '=>');
   const description = candidates.find((intention) => ruleIdOf(intention) === decision.ruleId)?.Description;
   const rows = [
-    ['Source:', decision.source.name],
+    ['Source:', callerName(decision.source.name, decision.source.peer)],
     ['Destination:', decision.destination],
     ['Verdict:', dependsOnRequest ? 'depends on the request (give -method and -path)' : decision.verdict],
     ...(decision.shadowVerdict === undefined || dependsOnRequest

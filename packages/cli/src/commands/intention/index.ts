@@ -74,7 +74,7 @@ Usage: {program} intention list [options]
     }
     const rows = intentions.map((intention) => [
       intention.ID ?? '',
-      intention.SourceName,
+      sourceOf(intention),
       actionOf(intention),
       intention.DestinationName,
       String(intention.Precedence),

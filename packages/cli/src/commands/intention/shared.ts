@@ -5,6 +5,7 @@ import { type Io, printError } from '../../framework/io.ts';
 /** The fields of an intention that are shown. The namespaces may be missing. */
 export type IntentionView = Pick<Intention, 'SourceName' | 'DestinationName'> & {
   readonly SourceNS?: string;
+  readonly SourcePeer?: string | undefined;
   readonly DestinationNS?: string;
   readonly Action?: string;
   readonly Audit?: boolean | undefined;
@@ -16,18 +17,21 @@ export function formatIntention(intention: IntentionView): string {
   return `${sourceOf(intention)} => ${destinationOf(intention)} (${describeAction(intention)})`;
 }
 
-export function sourceOf({ SourceNS, SourceName }: IntentionView): string {
-  return qualified(SourceNS, SourceName);
+export function sourceOf({ SourceNS, SourceName, SourcePeer }: IntentionView): string {
+  return callerName(qualified(SourceNS, SourceName), SourcePeer);
 }
 
 export function destinationOf({ DestinationNS, DestinationName }: IntentionView): string {
   return qualified(DestinationNS, DestinationName);
 }
 
-/** Parses `name`, `namespace/name` or `partition/namespace/name`. @throws Error with Consul's text */
+/** Parses `name`, `namespace/name` or `partition/namespace/name`. @throws Error */
 export function parseTarget(text: string): { readonly namespace: string; readonly name: string } {
   const parts = text.split('/');
   if (parts.length > 3) throw new Error("input can contain at most two '/'");
+  // Without its peer or partition, the name would mean the local service.
+  if (parts.length > 1 && text.startsWith('peer:')) throw new Error('only a service-intentions config entry can name a peer');
+  if (parts.length === 3 && !/^(?:default)?\//i.test(text)) throw new Error('there is only the partition "default"');
   return { namespace: parts.at(-2) ?? '', name: parts.at(-1) ?? '' };
 }
 

@@ -5,7 +5,7 @@ import type { ServiceRegistration } from '@lictor/sdk';
 import { type Io, printError } from '../../framework/io.ts';
 
 /** Free-form members, which are sent unchanged. */
-const OPAQUE = new Set(['Config', 'Meta', 'Header', 'Weights', 'Locality', 'AI', 'H2PingUseTLS']);
+const OPAQUE = new Set(['Config', 'EnvoyExtensions', 'Meta', 'Header', 'Weights', 'Locality', 'AI', 'H2PingUseTLS']);
 /** Durations in ms, which the API expects as Go durations. */
 const DURATIONS = new Set(['Interval', 'Timeout', 'TTL', 'DeregisterCriticalServiceAfter']);
 
