@@ -197,6 +197,13 @@ describe('lictor dev', { timeout: 300_000 }, () => {
       await printed(dev, /^lictor +> denied web => api \(GET \/\): Matched L4 intention: .*web => .*api/m);
     });
 
+    it('removes the sidecar that a definition no longer has', async () => {
+      await change({ 'db.hcl': 'service { name = "db" port = 1 connect { sidecar_service {} } }' }, /changed service db\n/);
+      expect(await get(api, '/v1/agent/services')).toHaveProperty('db-sidecar-proxy');
+      await change({ 'db.hcl': 'service { name = "db" port = 1 }' }, /changed service db\n/);
+      expect(await get(api, '/v1/agent/services')).not.toHaveProperty('db-sidecar-proxy');
+    });
+
     it('keeps the last good state while a file is broken, or the agent refuses an entry', async () => {
       await change(
         { 'db.hcl': 'service {\n  name = "db"\n  prot = 2\n}' },

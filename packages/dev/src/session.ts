@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { type Clock, coalesce } from '@lictor/base';
 import { freePort, isPortFree } from '@lictor/base/system';
+import { sidecarId } from '@lictor/mesh/internal';
 import { InputError } from '@lictor/protocol/internal';
 import { compareLists, describeChanges } from './changes.ts';
 import type { DevAgent } from './dev-agent.ts';
@@ -102,11 +103,15 @@ export class DevSession {
       this.#services.delete(id);
     }
     for (const service of [...changes.added, ...changes.changed]) {
+      const formerSidecar = sidecarIdOf(this.#services.get(idOf(service)));
       const reason = await refusalOf(client.agent.registerService(service.registration, { replaceExistingChecks: true }));
       if (reason === undefined) this.#services.set(idOf(service), service);
       else
         this.#deps.log.notice(OWN_NAME, new InputError(`${idOf(service)} is not registered: ${reason}`, service.place).detail, 'trouble');
       this.#published.delete(idOf(service));
+      // The agent keeps a sidecar that a new registration no longer has.
+      if (reason === undefined && formerSidecar !== undefined && formerSidecar !== sidecarIdOf(service))
+        await refusalOf(client.agent.deregisterService(formerSidecar));
     }
     const isDone = (service: LocatedService): boolean => this.#services.get(idOf(service)) === service;
     const done = { ...changes, added: changes.added.filter(isDone), changed: changes.changed.filter(isDone) };
@@ -145,6 +150,10 @@ export class DevSession {
   #announce(lines: readonly string[]): void {
     if (!this.#isFirst) for (const line of lines) this.#deps.log.notice(OWN_NAME, line);
   }
+}
+
+function sidecarIdOf(service: LocatedService | undefined): string | undefined {
+  return service?.registration.Connect?.SidecarService && sidecarId(service.registration.ID);
 }
 
 function isListening(port: number): Promise<boolean> {
