@@ -39,15 +39,21 @@ export function correctionsFor(
     return markCritical(reader, node, `Server cannot write its Raft log: ${describeDiskFault(logFault)}`);
   }
   if (member.status === 'alive') return whenAlive(reader, node, member, pool);
-  // Another living member has the same name: the catalog's node belongs to that one.
-  const isReplaced = (): boolean =>
-    pool.members().some(({ id, name, status }) => id !== member.id && status === 'alive' && sameName(name, member.name));
-  const isOther = node !== undefined && node.ID !== '' && node.ID !== member.id;
-  if (node === undefined || isOther || isReplaced()) return [];
-  if (member.status === 'failed') return markCritical(reader, node);
+  if (node === undefined || (node.ID !== '' && node.ID !== member.id)) return [];
   // A leader never deregisters itself; its successor does.
-  if (member.id === selfId) return [];
-  return [{ type: CATALOG_DEREGISTER, body: { node: node.Node, serviceId: '', checkId: '' } }];
+  if (member.status !== 'failed' && member.id === selfId) return [];
+  const corrections: readonly Correction[] =
+    member.status === 'failed'
+      ? markCritical(reader, node)
+      : [{ type: CATALOG_DEREGISTER, body: { node: node.Node, serviceId: '', checkId: '' } }];
+  // The search of the pool comes last, because a pool can have thousands of failed members that need no correction.
+  return corrections.length === 0 || hasLivingMember(pool, member.name) ? [] : corrections;
+}
+
+/** Whether a node belongs to a living member now. That may be a replacement, or one that has returned since the round began. */
+export function hasLivingMember(pool: MemberPool, node: string): boolean {
+  const key = nodeKey(node);
+  return pool.members().some(({ name, status }) => status === 'alive' && nodeKey(name) === key);
 }
 
 /** The changes that mark a node as failed although gossip has no member for it. */
@@ -59,8 +65,9 @@ export function correctionsForLost(reader: StateReader, name: string): readonly 
 function whenAlive(reader: StateReader, node: Node | undefined, member: Member, pool: MemberPool): readonly Correction[] {
   const known = reader.get(servicesTable, serviceKey(member.name, CONSUL_SERVICE));
   const body = missingRegistration(reader, node, member, known);
-  // The agent of this node was a server before and is a client now, so its `consul` service has to go.
-  const wasServer = known !== undefined && !hasServer(member) && node?.ID === member.id;
+  // The agent of this node was a server before and is a client now, so its `consul` service has to go. The metadata tells
+  // that service from one that a client has registered under the same name.
+  const wasServer = known?.Meta?.['raft_version'] !== undefined && !hasServer(member) && node?.ID === member.id;
   const retired: Correction = { type: CATALOG_DEREGISTER, body: { node: member.name, serviceId: CONSUL_SERVICE, checkId: '' } };
   if (body === undefined) return wasServer ? [retired] : [];
   // The state refuses to give a node's name to another id while the node is healthy. When no living member has the old id, the node is marked
@@ -125,10 +132,6 @@ export function memberNodes(reader: StateReader): ReadonlyMap<string, string> {
     if (serfHealthOf(reader, node) !== undefined) nodes.set(nodeKey(node.Node), node.Node);
   }
   return nodes;
-}
-
-function sameName(left: string, right: string): boolean {
-  return nodeKey(left) === nodeKey(right);
 }
 
 /** The check that shows whether gossip can reach a member's node. */

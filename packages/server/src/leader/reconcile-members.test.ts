@@ -34,6 +34,7 @@ let isBroken: boolean;
 let attempts: number;
 let members: readonly Member[];
 let refused: string;
+let listings = 0;
 const listeners = new Set<(removed?: string) => void>();
 
 beforeEach(() => {
@@ -49,7 +50,10 @@ beforeEach(() => {
     logger: silentLogger,
     metrics: silentMetrics,
     pool: {
-      members: () => members,
+      members: () => {
+        listings++;
+        return members;
+      },
       wasMember: (name) => name === CLIENT.name,
       onChange: (listener) => {
         listeners.add(listener);
@@ -342,4 +346,48 @@ it('registers a member that joins at any moment of a round, without waiting for 
     await know({ ...CLIENT, status: 'left' });
     expect(nodes()).not.toContain('client');
   }
+});
+
+it('keeps a service that a client has registered under the name consul', async () => {
+  await reconciler.start();
+  await know(CLIENT);
+  const own = { Node: CLIENT.name, SkipNodeUpdate: true, Service: { Service: 'consul', Port: 8500 } };
+  await server.call('Catalog.Register', catalogWrites['Catalog.Register'], registration(own));
+  await pass(60_000);
+  expect(consul()).toMatchObject({ Node: { Node: CLIENT.name }, Service: { Port: 8500 } });
+});
+
+describe('a round over many members', () => {
+  const clients = (count: number, status: Member['status']): Member[] =>
+    Array.from({ length: count }, (_, at) => ({ ...CLIENT, id: `id-${at}`, name: `client-${at}`, status }));
+
+  it('does not search the pool for each member that failed long ago', async () => {
+    await reconciler.start();
+    await know(...clients(100, 'alive'));
+    await know(...clients(100, 'failed'));
+    listings = 0;
+    await pass(60_000);
+    expect(listings).toBeLessThan(10);
+  });
+
+  it('lets the event loop turn', async () => {
+    members = clients(600, 'left');
+    let hasTurned = false;
+    setImmediate(() => (hasTurned = true));
+    await reconciler.start();
+    expect(hasTurned).toBe(true);
+  });
+
+  it.each([
+    ['left', clients(2, 'left')],
+    ['been missing', []],
+  ])('keeps the node of a member that has %s, and returns during the round', async (_what, gone) => {
+    await reconciler.start();
+    await know(...clients(2, 'alive'));
+    const before = checkOf('client-1');
+    server.store.onCommit(() => (members = [SELF, ...clients(2, 'alive').slice(1)]));
+    await know(...gone);
+    await pass(400_000);
+    expect([checkOf('client-0'), checkOf('client-1')]).toEqual([undefined, before]);
+  });
 });

@@ -1,4 +1,5 @@
 import { type Backoff, type Clock, type Logger, longestBackoffMs, type Metrics, type Timer } from '@lictor/base';
+import { SliceQueue } from '@lictor/base/system';
 import type { Member } from '@lictor/protocol/internal';
 import type { Autopilot } from '../autopilot/autopilot.ts';
 import type { MemberPool } from '../cluster/directory.ts';
@@ -6,7 +7,7 @@ import type { LeaderTask } from '../consensus/leader-task.ts';
 import { CATALOG_DEREGISTER, type DeregisterBody } from '../fsm/commands/catalog.ts';
 import { nodeKey } from '../state/tables/catalog.ts';
 import type { StateReader } from '../state/types.ts';
-import { correctionsFor, correctionsForLost, memberNodes } from './reconcile-catalog.ts';
+import { correctionsFor, correctionsForLost, hasLivingMember, memberNodes } from './reconcile-catalog.ts';
 
 /** Consul's reconcile interval. */
 const PERIOD_MS = 60_000;
@@ -19,6 +20,8 @@ const MISSING_AFTER_MS = 300_000;
  * Nodes from a restored snapshot are spared, because their agents may still be moving to this cluster.
  */
 const LOST_AFTER_MS = 30_000;
+/** The number of members after which a round lets the event loop turn. */
+const MEMBERS_PER_SLICE = 256;
 
 export interface ReconcileDeps {
   readonly clock: Clock;
@@ -39,6 +42,7 @@ export interface ReconcileDeps {
 export class MemberReconciler implements LeaderTask {
   readonly #selfId: string;
   readonly #deps: ReconcileDeps;
+  readonly #slices: SliceQueue;
   #timer: Timer | undefined;
   #isRunning = false;
   #unsubscribe = (): void => undefined;
@@ -52,6 +56,7 @@ export class MemberReconciler implements LeaderTask {
   constructor(selfId: string, deps: ReconcileDeps) {
     this.#selfId = selfId;
     this.#deps = deps;
+    this.#slices = new SliceQueue(deps.clock);
   }
 
   /** Resolves after the first attempt. */
@@ -109,7 +114,8 @@ export class MemberReconciler implements LeaderTask {
   /** Reconciles every member. Returns false when a change has failed and has to be retried soon. */
   async #reconcileAll(): Promise<boolean> {
     let isComplete = true;
-    for (const member of this.#deps.pool.members()) {
+    for (const [position, member] of this.#deps.pool.members().entries()) {
+      if ((position + 1) % MEMBERS_PER_SLICE === 0) await this.#slices.turn();
       if (!this.#isRunning) return true;
       try {
         await this.#reconcile(member);
@@ -130,6 +136,7 @@ export class MemberReconciler implements LeaderTask {
       if (!this.#isRunning) return true;
       try {
         if (missingMs >= MISSING_AFTER_MS) {
+          if (hasLivingMember(pool, node)) continue;
           await propose(CATALOG_DEREGISTER, { node, serviceId: '', checkId: '' } satisfies DeregisterBody);
           logger.info('deregistered a node that is no longer a member', { node });
         } else if (missingMs >= LOST_AFTER_MS && pool.wasMember?.(node) === true) {
