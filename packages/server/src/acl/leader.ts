@@ -98,10 +98,16 @@ class TokenReaper implements LeaderTask {
   readonly #scope: 'all' | 'local';
   readonly #deps: LeaderTaskDeps;
   #timer: Timer | undefined;
+  /** The earliest expiry minute of the tokens that were written since the last pass. An imported token may have expired long ago. */
+  #writtenMinute = Infinity;
 
-  constructor(scope: 'all' | 'local', deps: LeaderTaskDeps) {
+  constructor(scope: 'all' | 'local', deps: AclLeaderDeps) {
     this.#scope = scope;
     this.#deps = deps;
+    deps.store.notifier.observe(aclTokensTable.name, (key) => {
+      const minute = minuteOf(Date.parse(deps.store.plainReader().peek(aclTokensTable, key)?.ExpirationTime ?? ''));
+      if (minute < this.#writtenMinute) this.#writtenMinute = minute;
+    });
   }
 
   start(): void {
@@ -115,7 +121,7 @@ class TokenReaper implements LeaderTask {
 
   /** @param fromMinute the first minute to look at; tokens that expired earlier have been deleted */
   #schedule(fromMinute: number): void {
-    this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => void this.#reap(fromMinute));
+    this.#timer = this.#deps.clock.setTimer(INTERVAL_MS, () => void this.#reap(Math.min(fromMinute, this.#writtenMinute)));
   }
 
   async #reap(fromMinute: number): Promise<void> {
@@ -123,6 +129,7 @@ class TokenReaper implements LeaderTask {
     const timer = this.#timer;
     const isCurrent = (): boolean => this.#timer === timer;
     const nowMs = clock.now();
+    this.#writtenMinute = Infinity;
     const ids = this.#candidates(fromMinute, minuteOf(nowMs))
       .filter((token) => hasExpired(token, nowMs) && (token.Local || this.#scope === 'all'))
       .map(({ AccessorID }) => AccessorID);

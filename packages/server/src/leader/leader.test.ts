@@ -1,7 +1,7 @@
 import { silentMetrics } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { LictorError } from '@lictor/protocol/internal';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
 import { sessionsTable } from '../state/tables/kv.ts';
 import { createScriptedConsensus } from '../testing/consensus.ts';
@@ -100,20 +100,20 @@ describe('RetriedTask', () => {
 });
 
 describe('SessionTtl', () => {
-  it('tries to end a session six times, with pauses of 10, 20, 40, 80 and 160 s', async () => {
+  it('tries to end a session until it succeeds, with pauses that grow from 10 to 160 s', async () => {
     const deps = setUp();
     deps.test.write((txn) => txn.put(sessionsTable, SESSION));
     const ttl = new SessionTtl(deps);
     deps.consensus.failWith = new Error('no leader');
     ttl.start();
     const attempts: number[] = [];
-    for (const waitMs of [20_000, 10_000, 20_000, 40_000, 80_000, 160_000, 3600_000]) {
+    for (const waitMs of [20_000, 10_000, 20_000, 40_000, 80_000, 160_000, 160_000]) {
       await deps.clock.advance(waitMs - 1);
       const before = deps.consensus.proposals.length;
       await deps.clock.advance(1);
       attempts.push(deps.consensus.proposals.length - before);
     }
-    expect(attempts).toEqual([1, 1, 1, 1, 1, 1, 0]);
+    expect(attempts).toEqual([1, 1, 1, 1, 1, 1, 1]);
     ttl.stop();
     expect(deps.clock.pendingTimers).toBe(0);
   });
@@ -132,6 +132,18 @@ describe('SessionTtl', () => {
     settle();
     await deps.clock.advance(0);
     expect(ttl.isExpiring('s')).toBe(false);
+    ttl.stop();
+  });
+
+  it('cancels the timer of a destroyed session without reading the other sessions', () => {
+    const deps = setUp();
+    for (let at = 0; at < 100; at++) deps.test.write((txn) => txn.put(sessionsTable, { ...SESSION, ID: `s${at}` }));
+    const ttl = new SessionTtl(deps);
+    ttl.start();
+    const reads = vi.spyOn(deps.store, 'table');
+    deps.test.write((txn) => txn.remove(sessionsTable, 's7'));
+    expect([ttl.active, deps.clock.pendingTimers]).toEqual([99, 99]);
+    expect(reads.mock.calls.length).toBeLessThan(10);
     ttl.stop();
   });
 

@@ -17,7 +17,6 @@ export interface SessionTtlDeps {
 const TTL_MULTIPLIER = 2;
 /** Only the leader retries, so the pauses need no jitter. */
 const RETRY: Backoff = { firstMs: 10_000, maxMs: 160_000 };
-const MAX_ATTEMPTS = 6;
 
 /**
  * Ends sessions whose TTL has passed. The timers exist only in the leader's memory: a new leader starts each of them again, which can lengthen a
@@ -32,7 +31,7 @@ export class SessionTtl {
 
   constructor(deps: SessionTtlDeps) {
     this.#deps = deps;
-    deps.store.onCommit(() => this.#dropDestroyed());
+    deps.store.notifier.observe(sessionsTable.name, (id) => this.#dropIfDestroyed(id));
   }
 
   get active(): number {
@@ -82,7 +81,7 @@ export class SessionTtl {
       logger.debug('session TTL expired', { session: id });
     } catch (thrown) {
       logger.error('invalidating an expired session failed', { session: id, attempt, error: thrown });
-      const mustRetry = this.#isRunning && attempt + 1 < MAX_ATTEMPTS && !this.#timers.has(id);
+      const mustRetry = this.#isRunning && !this.#timers.has(id);
       if (mustRetry) this.#arm(id, longestBackoffMs(RETRY, attempt + 1), attempt + 1);
     }
     this.#expiring.delete(id);
@@ -90,25 +89,13 @@ export class SessionTtl {
     this.#measure();
   }
 
-  /** Cancels the timers of sessions that ended by a request or with their checks. */
-  #dropDestroyed(): void {
-    if (this.#timers.size === 0 || !this.#sessionsChanged()) return;
-    const { store } = this.#deps;
-    for (const [id, timer] of this.#timers) {
-      if (store.plainReader().peek(sessionsTable, id) !== undefined) continue;
-      timer.cancel();
-      this.#timers.delete(id);
-    }
+  /** Cancels the timer of a session that ended by a request or with its checks. */
+  #dropIfDestroyed(id: string): void {
+    const timer = this.#timers.get(id);
+    if (timer === undefined || this.#deps.store.plainReader().peek(sessionsTable, id) !== undefined) return;
+    timer.cancel();
+    this.#timers.delete(id);
     this.#measure();
-  }
-
-  #seenIndex = 0;
-
-  #sessionsChanged(): boolean {
-    const { index } = this.#deps.store.table(sessionsTable);
-    if (index === this.#seenIndex) return false;
-    this.#seenIndex = index;
-    return true;
   }
 
   #measure(): void {

@@ -21,6 +21,7 @@ export class Notifier {
   readonly #keys = new Registries(() => new Registry());
   readonly #values = new Registries(() => new Registry());
   readonly #prefixes = new Registries(() => new PrefixRegistry());
+  readonly #observers: { readonly table: string; readonly onChange: (key: string) => void }[] = [];
   #pending = new Set<Waiter>();
 
   /** The number of registered waits, armed or not. */
@@ -54,8 +55,17 @@ export class Notifier {
     waiter.isArmed = false;
   }
 
+  /**
+   * Reports the key of each row that a log entry writes or removes in a table, for the life of the store. `onChange` runs between the
+   * entries of a batch, so it must neither throw nor propose. A restore is not reported.
+   */
+  observe(table: string, onChange: (key: string) => void): void {
+    this.#observers.push({ table, onChange });
+  }
+
   /** Marks the waits that `changes` affect; `flush` calls them. */
   collect(changes: readonly RowChange[]): void {
+    for (const { table, onChange } of this.#observers) for (const change of changes) if (change.table === table) onChange(change.key);
     if (this.#waiters.size === 0) return;
     for (const { table, key, values } of changes) {
       this.#tables.collect(table, this.#pending);

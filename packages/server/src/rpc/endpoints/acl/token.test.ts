@@ -1,4 +1,4 @@
-import { ANONYMOUS_ACCESSOR_ID, Secret } from '@lictor/protocol/internal';
+import { aclToken, ANONYMOUS_ACCESSOR_ID, decode, Secret } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { aclTokensTable } from '../../../state/tables/acl.ts';
@@ -84,6 +84,16 @@ describe('creating a token', () => {
     expect(clone).toMatchObject({ Description: 'copy', ExpirationTime, Policies });
     expect(new Set([AccessorID, SecretID, clone.AccessorID, clone.SecretID]).size).toBe(4);
   });
+});
+
+it('deletes a token that had already expired when it was imported', async () => {
+  await server.clock.advance(2000);
+  const ExpirationTime = new Date(server.clock.now() - 120_000).toISOString();
+  await admin.call('ACL.Import', {
+    Token: decode(aclToken, { AccessorID: ID, SecretID: 'secret', CreateTime: ExpirationTime, ExpirationTime }),
+  });
+  await server.clock.advance(2000);
+  await expect.poll(() => server.store.reader().get(aclTokensTable, ID)).toBeUndefined();
 });
 
 describe('updating a token', () => {
