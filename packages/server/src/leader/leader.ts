@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { type Clock, type Logger, type Metrics, oneAtATime, type Random } from '@lictor/base';
 import type { CaProviderFactory } from '@lictor/pki/internal';
 import {
   type AutopilotFields,
@@ -140,6 +140,8 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
   const configReplication =
     configEntrySource === '' ? undefined : createConfigReplication(configEntrySource, { ...deps, ...taskDeps, datacenter });
   const bootstrapDeps = { ...taskDeps, datacenter: config.datacenter, isReplicating: configReplication !== undefined };
+  const inEntryTurn = oneAtATime();
+  const bootstrap = () => inEntryTurn(() => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps));
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
@@ -149,7 +151,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     new TombstoneGc(tombstones, { ...deps, logger }),
     coordinates,
     new MemberReconciler(config.nodeId, { ...taskDeps, pool, autopilot }),
-    new RetriedTask('bootstrapping config entries', () => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps), taskDeps),
+    new RetriedTask('bootstrapping config entries', bootstrap, taskDeps),
     ...(configReplication === undefined ? [] : [configReplication.loop]),
     new GatewayController({ ...taskDeps, store }),
     autopilot,
@@ -166,6 +168,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     connectCa,
     acl,
     configReplication,
+    inEntryTurn,
     peering,
     snapshots,
   };

@@ -13,11 +13,8 @@ import { readBatch, requireReachedIndex } from '../../replication/batches.ts';
 import { isReplicatedKind, replicatedEntries } from '../../replication/config-entries/entries.ts';
 import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
 import { NO_PROGRESS } from '../../replication/loop.ts';
-import type { AsyncReadEndpoints, ReadEndpoints, WriteContext, WriteEndpoint } from '../types.ts';
-import { authorizeEntryWrite, parseAuthorizedEntry, parseBatch } from './config-entry.ts';
-
-type ConfigWrite = 'ConfigEntry.Apply' | 'ConfigEntry.Delete' | 'ConfigEntry.ApplyBatch';
-type ConfigWrites = { readonly [M in ConfigWrite]: WriteEndpoint<M> };
+import type { AsyncReadEndpoints, ReadEndpoints, WriteContext } from '../types.ts';
+import { authorizeEntryWrite, type ConfigWrite, type ConfigWrites, parseAuthorizedEntry, parseBatch } from './config-entry.ts';
 
 /** The reads by which secondary datacenters replicate config entries from the primary. */
 export const configReplicationReads = {

@@ -2,6 +2,7 @@ import type { Authorizer } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
+import { createTestServer } from '../../testing/server.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { configEntryReads, configEntryWrites } from './config-entry.ts';
 
@@ -196,4 +197,18 @@ describe('virtual IPs of services with a config entry', () => {
     await server.call('Catalog.Register', catalogWrites['Catalog.Register'], registration({ Node: 'n1', Service: other }));
     expect(read('db')?.TaggedAddresses).toEqual({ 'consul-virtual': { Address: '240.0.0.1', Port: 1 } });
   });
+});
+
+it('accepts only one of two concurrent writes that conflict with each other', async ({ onTestFinished }) => {
+  const leader = await createTestServer({ connectEnabled: false });
+  onTestFinished(() => leader.stop());
+  // A chain does not compile when an external service has subsets, which only the leader checks.
+  const resolver = { Kind: 'service-resolver', Name: 'web', Subsets: { v1: { OnlyPassing: true } } };
+  const outcomes = await Promise.allSettled([
+    leader.port.call('ConfigEntry.Apply', { entry: web({ ExternalSNI: 'web.test' }) }),
+    leader.port.call('ConfigEntry.Apply', { entry: resolver }),
+    leader.port.call('ConfigEntry.ApplyBatch', { entries: [resolver], isPlan: false }),
+  ]);
+  const refused = { reason: { message: expect.stringContaining('external SNI') } };
+  expect(outcomes).toMatchObject([{ status: 'fulfilled' }, refused, refused]);
 });

@@ -1,3 +1,4 @@
+import type { InTurn } from '@lictor/base';
 import {
   type AclRequirement,
   apiGatewayConfig,
@@ -15,7 +16,15 @@ import {
   unobserved,
   validateExtensions,
 } from '@lictor/mesh/internal';
-import { type ConfigEntry, type ConfigEntryChange, type ConfigEntryKind, LictorError, rejected, WILDCARD } from '@lictor/protocol/internal';
+import {
+  cancelled,
+  type ConfigEntry,
+  type ConfigEntryChange,
+  type ConfigEntryKind,
+  LictorError,
+  rejected,
+  WILDCARD,
+} from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
 import {
@@ -43,6 +52,9 @@ import { readTrustDomain, requireEnabled } from './connect-ca.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
 import { configEntryFilter } from './shared/filter.ts';
 import { timed } from './shared/wrappers.ts';
+
+export type ConfigWrite = 'ConfigEntry.Apply' | 'ConfigEntry.Delete' | 'ConfigEntry.ApplyBatch';
+export type ConfigWrites = { readonly [M in ConfigWrite]: WriteEndpoint<M> };
 
 /** An Enterprise kind. Consul's community edition answers reads of it with an empty result. */
 const SAMENESS_GROUP = 'sameness-group';
@@ -203,6 +215,23 @@ export function createEdgeGatewayReads(place: IngressPlace) {
       return ingressGatewayConfig(entry, links, place);
     },
   } satisfies ReadEndpoints;
+}
+
+/**
+ * Returns the writes of config entries, each of which begins when the previous one has been applied. Only the leader checks some rules
+ * between entries, so two writes that were checked against the same state could break a rule together.
+ */
+export function createOrderedConfigWrites(store: StateStore, inTurn: InTurn): ConfigWrites {
+  const writes: ConfigWrites = { ...configEntryWrites, ...createConfigEntryBatchWrites(store) };
+  const ordered =
+    <M extends ConfigWrite>(method: M): WriteEndpoint<M> =>
+    (request, context) =>
+      inTurn(() => (context.options.signal?.aborted === true ? Promise.reject(cancelled()) : writes[method](request, context)));
+  return {
+    'ConfigEntry.Apply': ordered('ConfigEntry.Apply'),
+    'ConfigEntry.Delete': ordered('ConfigEntry.Delete'),
+    'ConfigEntry.ApplyBatch': ordered('ConfigEntry.ApplyBatch'),
+  };
 }
 
 export function createConfigEntryBatchWrites(store: StateStore) {

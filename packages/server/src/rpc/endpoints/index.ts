@@ -1,4 +1,4 @@
-import type { Clock } from '@lictor/base';
+import type { Clock, InTurn } from '@lictor/base';
 import type { IngressPlace } from '@lictor/mesh/internal';
 import type { ServerRpc } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
@@ -21,13 +21,7 @@ import { type AutoConfigServices, createAutoConfigReads, createAutoConfigWrites 
 import { createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { configReplicationReads, createConfigReplicationAsyncReads, withWritesInPrimary } from './config-entry-replication.ts';
-import {
-  configEntryReads,
-  configEntryWrites,
-  createConfigEntryBatchWrites,
-  createDiscoveryChainReads,
-  createEdgeGatewayReads,
-} from './config-entry.ts';
+import { configEntryReads, createOrderedConfigWrites, createDiscoveryChainReads, createEdgeGatewayReads } from './config-entry.ts';
 import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { coordinateReads, type CoordinateSink, createCoordinateWrites } from './coordinate.ts';
 import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
@@ -63,6 +57,8 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly acl: AclLeader | undefined;
   /** Undefined unless this datacenter copies the config entries of the primary. */
   readonly configReplication: ConfigReplication | undefined;
+  /** Runs the writes of config entries one at a time, together with those of the leader's bootstrap. */
+  readonly inEntryTurn: InTurn;
   /** Carries writes to the primary datacenter. */
   readonly server: ServerRpc;
   readonly clock: Clock;
@@ -89,7 +85,7 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
 export function createEndpoints(services: EndpointServices): EndpointTable {
   const { acl, aclConfig, autopilot, consensus } = services;
   const sliced = new SlicedReads(services.store, services.clock);
-  const localConfigWrites = { ...configEntryWrites, ...createConfigEntryBatchWrites(services.store) };
+  const localConfigWrites = createOrderedConfigWrites(services.store, services.inEntryTurn);
   return {
     reads: {
       'ACL.ResolveToken': resolveToken,
