@@ -260,3 +260,11 @@ it('answers costly callers at once, and then gathers changes for as long as that
   expect(texts).toEqual([{ text: '0' }, { text: '1' }, { text: '4' }]);
   expect(evaluations).toBe(3);
 });
+
+it('keeps fewer answers when their requests are long', () => {
+  for (let at = 0; at < 300; at++) {
+    const key = String(at).padEnd(64_000);
+    for (let call = 0; call < 2; call++) queries.read(key, get('a'));
+  }
+  expect(queries.size).toBeLessThan(150);
+});

@@ -1,6 +1,7 @@
-import type { Clock } from '@lictor/base';
+import { type Clock, hashText } from '@lictor/base';
 import { turnBudgetOf } from '@lictor/base/system';
 import { cancelled, LictorError } from '@lictor/protocol/internal';
+import type { Stamp } from '../state/change-clock.ts';
 import type { Waiter } from '../state/notifier.ts';
 import type { TableReader } from '../state/reader.ts';
 import type { StateStore } from '../state/store.ts';
@@ -34,6 +35,8 @@ export interface BlockOptions {
 /** The number of cached answers of idle queries (those without blocked callers), and of the rows read for them in total. */
 const MAX_IDLE_ANSWERS = 512;
 const MAX_IDLE_ROWS = 500_000;
+/** Callers control the length of a request, so this many of its characters count as one row. */
+const KEY_LENGTH_PER_ROW = 16;
 /** The number of remembered query keys. An answer is cached only from the second call of a query on. */
 const MAX_SEEN_KEYS = 4096;
 /** The time in ms that one turn of the event loop may spend on evaluations if the process's budget allows, and the number of callers that it may answer. */
@@ -58,16 +61,18 @@ export interface Caller {
   reject(error: LictorError): void;
 }
 
-/** A query with its last answer. The answer is current as long as `waiter` is armed. */
+/** A query with its last answer. The answer is current as long as `waiter` is armed and `stamp` holds. */
 export interface SharedQuery {
   readonly key: string;
   /** The evaluation function of one of the callers. The functions of all callers give equal answers. */
   evaluate: Evaluate;
   readonly callers: Set<Caller>;
   evaluation: Evaluation;
-  /** The number of rows that the evaluation read. */
+  /** The number of rows that the evaluation read, plus those that stand for the key. */
   rows: number;
   waiter: Waiter | undefined;
+  /** Set only when the evaluation has read data whose changes do not reach `waiter`, such as coordinates. */
+  stamp: Stamp | undefined;
   pausedUntilMs: number;
 }
 
@@ -85,7 +90,8 @@ export class SharedQueries {
   /** Queries without blocked callers, least recently used first. */
   readonly #idle = new Set<SharedQuery>();
   #idleRows = 0;
-  readonly #seen = new Set<string>();
+  /** Hashes of keys, because a key can be as long as a request. */
+  readonly #seen = new Set<number>();
   /** Queries with blocked callers whose data changed, in the order of change. */
   readonly #dirty = new Set<SharedQuery>();
   #answers: (() => void)[] = [];
@@ -114,7 +120,7 @@ export class SharedQueries {
   /** Returns the current answer, from the cache when nothing has changed since its evaluation. */
   read(key: string, evaluate: Evaluate): Evaluation {
     const known = this.#queries.get(key);
-    if (known?.waiter?.isArmed) {
+    if (known !== undefined && this.#isCurrent(known)) {
       this.#touch(known);
       return known.evaluation;
     }
@@ -227,7 +233,7 @@ export class SharedQueries {
 
   #current(key: string, evaluate: Evaluate): SharedQuery {
     const known = this.#queries.get(key);
-    if (known?.waiter?.isArmed) {
+    if (known !== undefined && this.#isCurrent(known)) {
       this.#touch(known);
       return known;
     }
@@ -243,6 +249,7 @@ export class SharedQueries {
       evaluation: UNEVALUATED,
       rows: 0,
       waiter: undefined,
+      stamp: undefined,
       pausedUntilMs: -Infinity,
     };
     this.#evaluate(query);
@@ -251,13 +258,21 @@ export class SharedQueries {
     return query;
   }
 
+  #isCurrent({ waiter, stamp }: SharedQuery): boolean {
+    return waiter?.isArmed === true && (stamp === undefined || this.#store.changeClock.isCurrent(stamp));
+  }
+
   #evaluate(query: SharedQuery): void {
     const reader = this.#store.reader();
     query.evaluation = query.evaluate(reader, query.evaluation);
-    query.rows = reader.rowsRead;
-    const { notifier } = this.#store;
-    if (query.waiter === undefined) query.waiter = notifier.wait(reader.dependencies(), (reason) => this.#onWake(query, reason));
-    else notifier.renew(query.waiter, reader.dependencies());
+    const rows = reader.rowsRead + Math.floor(query.key.length / KEY_LENGTH_PER_ROW);
+    if (this.#idle.has(query)) this.#idleRows += rows - query.rows;
+    query.rows = rows;
+    const { notifier, changeClock } = this.#store;
+    const dependencies = reader.dependencies();
+    query.stamp = dependencies.peeked && changeClock.stamp(dependencies);
+    if (query.waiter === undefined) query.waiter = notifier.wait(dependencies, (reason) => this.#onWake(query, reason));
+    else notifier.renew(query.waiter, dependencies);
   }
 
   #onWake(query: SharedQuery, reason: 'changed' | 'abandoned'): void {
@@ -348,7 +363,7 @@ export class SharedQueries {
     // Evaluate again when a change is still pending, or when the caller knows a higher index than the answer has: the index of an empty
     // answer also rises with other changes (see `StateReader`), and no caller should see it go back.
     const isBehind = Math.max(query.evaluation.index, lowestIndex) < caller.minIndex;
-    if (!query.waiter?.isArmed || isBehind) this.#evaluateFor(query, caller);
+    if (!this.#isCurrent(query) || isBehind) this.#evaluateFor(query, caller);
     else caller.resolve(query.evaluation);
     this.remove(query, caller);
   }
@@ -378,9 +393,10 @@ export class SharedQueries {
   }
 
   #wasSeen(key: string): boolean {
-    if (this.#seen.has(key)) return true;
+    const hash = hashText(key);
+    if (this.#seen.has(hash)) return true;
     if (this.#seen.size >= MAX_SEEN_KEYS) this.#seen.clear();
-    this.#seen.add(key);
+    this.#seen.add(hash);
     return false;
   }
 

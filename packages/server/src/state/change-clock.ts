@@ -57,9 +57,9 @@ export class ChangeClock {
   }
 
   /** Stamps an answer that is current now. */
-  stamp({ tables, keys, values, prefixes }: Dependencies): Stamp {
+  stamp({ tables, keys, values, prefixes, peeked }: Dependencies): Stamp {
     const slots = new Set<number>();
-    for (const table of tables) slots.add(slotOfName(table, ''));
+    for (const table of [...tables, ...(peeked ?? [])]) slots.add(slotOfName(table, ''));
     for (const [table, names] of keys) for (const key of names) slots.add(slotOfName(table, key));
     for (const [group, names] of values) for (const value of names) slots.add(slotOfName(group, value));
     for (const [table, names] of prefixes) for (const prefix of names) slots.add(slotOfName(table, folderOf(prefix)));

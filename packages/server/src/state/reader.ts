@@ -15,6 +15,7 @@ export class TableReader implements StateReader {
   #index = 0;
   #rows = 0;
   #tables: Set<string> | undefined;
+  #peeked: Set<string> | undefined;
   #keys: Names | undefined;
   #values: Names | undefined;
   #prefixes: Names | undefined;
@@ -86,6 +87,7 @@ export class TableReader implements StateReader {
   }
 
   peek<Row extends RaftIndex>(table: Table<Row>, key: string): Row | undefined {
+    if (this.#track) (this.#peeked ??= new Set()).add(table.name);
     return this.source.table(table).rows.get(key) as Row | undefined;
   }
 
@@ -99,6 +101,7 @@ export class TableReader implements StateReader {
       keys: this.#keys ?? NO_NAMES,
       values: this.#values ?? NO_NAMES,
       prefixes: this.#prefixes ?? NO_NAMES,
+      peeked: this.#peeked,
     };
   }
 
@@ -107,6 +110,7 @@ export class TableReader implements StateReader {
     this.#index = 0;
     this.#rows = 0;
     this.#tables = undefined;
+    this.#peeked = undefined;
     this.#keys = undefined;
     this.#values = undefined;
     this.#prefixes = undefined;

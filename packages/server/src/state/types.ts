@@ -45,7 +45,7 @@ export interface StateReader {
   find<Row extends RaftIndex>(table: Table<Row>, index: string, value: string): Iterable<Row>;
   /** The number of rows. The query then depends on the whole table. */
   count(table: Table<never>): number;
-  /** Reads without recording a dependency, for data that must not wake a query (the sort order, for example). */
+  /** Reads data that must neither wake a query nor raise its index (the sort order, for example). */
   peek<Row extends RaftIndex>(table: Table<Row>, key: string): Row | undefined;
   /** The index of the answer, which is at least 1. */
   resultIndex(): number;
@@ -62,6 +62,8 @@ export interface Dependencies {
   readonly values: NamesByGroup;
   /** Primary-key prefixes by table name. */
   readonly prefixes: NamesByGroup;
+  /** Tables that were read with `peek`, by name. Their changes wake no query, but outdate a cached answer. */
+  readonly peeked?: ReadonlySet<string> | undefined;
 }
 
 export type NamesByGroup = ReadonlyMap<string, ReadonlySet<string>>;

@@ -1,8 +1,10 @@
 import { silentLogger } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { COORDINATE_BATCH_UPDATE } from '../../fsm/commands/catalog.ts';
 import { CoordinateBatch } from '../../leader/coordinate-batch.ts';
 import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
+import { createTestServer } from '../../testing/server.ts';
 import { catalogWrites } from './catalog.ts';
 import { coordinateReads, createCoordinateWrites } from './coordinate.ts';
 
@@ -82,4 +84,30 @@ describe('Coordinate.Node', () => {
   it('returns an empty list for a node without coordinates', () => {
     expect(server.read('Coordinate.Node', coordinateReads['Coordinate.Node'], { node: 'n1' }).value).toEqual([]);
   });
+});
+
+it('sorts a repeated query by the current coordinates, which wake no blocked caller', async ({ onTestFinished }) => {
+  const leader = await createTestServer({ connectEnabled: false });
+  onTestFinished(() => leader.stop());
+  const { port } = leader;
+  const move = (Node: string, Height: number) => {
+    const body = { updates: [{ Node, Segment: '', Coord: { ...ORIGIN, Height } }] };
+    return leader.consensus.propose({ type: COORDINATE_BATCH_UPDATE, version: 1, timeMs: 0, body });
+  };
+  const read = async (query = {}) => {
+    const reply = await port.call('Catalog.ServiceNodes', { service: 'web', near: 'a' }, { query, wantsValidity: true });
+    return { ...reply, order: reply.value.map(({ node }) => node.Node).join('') };
+  };
+  for (const Node of 'abc') {
+    await port.call('Catalog.Register', registration({ Node, Service: { Service: 'web' } }));
+    await move(Node, 1);
+  }
+  await read();
+  const cached = await read();
+  const blocked = read({ minIndex: cached.meta.index, maxWaitMs: 1000 });
+  await move('b', 2);
+  expect([cached.order, cached.validity?.holds(), (await read()).order]).toEqual(['abc', false, 'acb']);
+  await move('c', 3);
+  await leader.clock.advance(2000);
+  expect(await blocked).toMatchObject({ order: 'abc', meta: { index: cached.meta.index } });
 });
