@@ -230,6 +230,11 @@ describe('the reads of the catalog', () => {
     expect(services({ nodeMeta: { env: 'test' } }).value).toEqual({});
   });
 
+  it('list the services of a node that was registered again in another case', async () => {
+    await register({ Node: 'N1', NodeMeta: { env: 'test' } });
+    expect(services({ nodeMeta: { env: 'test' } }).value).toHaveProperty('db');
+  });
+
   it('handle names like __proto__ as data', async () => {
     await register({ Node: 'n1', Service: { Service: '__proto__', Tags: ['t'] } });
     expect(Object.keys(services().value)).toContain('__proto__');

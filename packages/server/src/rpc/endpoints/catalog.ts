@@ -38,9 +38,9 @@ const listServices: ReadEndpoint<'Catalog.ListServices'> = (reader, request, con
   const needsNodes = wantsNodeMeta(request.nodeMeta) || (request.filter ?? '') !== '';
   if (!needsNodes) return tagsByName(readable);
   const nodes = new Map<string, Node>();
-  for (const node of reader.scan(nodesTable)) nodes.set(node.Node, node);
+  for (const node of reader.scan(nodesTable)) nodes.set(nodeKey(node.Node), node);
   const isWanted = (service: ServiceRow): boolean => {
-    const node = nodes.get(service.Node);
+    const node = nodes.get(nodeKey(service.Node));
     return node !== undefined && hasNodeMeta(node, request.nodeMeta) && matches({ node, service });
   };
   return tagsByName(readable.filter(isWanted));
