@@ -8,6 +8,9 @@ import { isKvWrite, isLockDelayed, kvCas, kvDelete, kvDeleteCas, kvDeleteTree, k
 export const TXN_APPLY = 'txn.apply';
 /** Consul's limit for one transaction. */
 export const MAX_TXN_OPERATIONS = 128;
+/** Earlier versions fail at about this size of a tree, so a log entry that reads a larger one has to fail on every server. */
+const MAX_TREE_KEYS = 125_000;
+const TREE_TOO_LARGE = `a transaction that writes can read a tree of at most ${MAX_TREE_KEYS} keys`;
 
 export interface TxnApplyBody {
   readonly operations: readonly TxnOperation[];
@@ -23,18 +26,19 @@ function applyTxn(txn: StateTxn, body: TxnApplyBody): TxnReply | Rollback<TxnRep
   if (!Array.isArray(body?.operations) || body.operations.length > MAX_TXN_OPERATIONS) {
     return new CommandFailure('invalid-argument', `malformed command ${TXN_APPLY}`);
   }
-  const reply = runTxn(txn, body.operations);
+  const reply = runTxn(txn, body.operations, MAX_TREE_KEYS);
   return reply.Errors.length > 0 ? new Rollback(reply) : reply;
 }
 
 /** Runs every operation, even after one failed, so that the reply reports all errors at once, as in Consul. */
-export function runTxn(txn: StateTxn, operations: readonly TxnOperation[]): TxnReply {
+export function runTxn(txn: StateTxn, operations: readonly TxnOperation[], maxTreeKeys = Infinity): TxnReply {
   const results: TxnResult[] = [];
   const errors: TxnError[] = [];
   operations.forEach((operation, position) => {
     const outcome = runOperation(txn, operation);
     if (typeof outcome === 'string') errors.push({ OpIndex: position, What: outcome });
-    else results.push(...outcome);
+    else if (outcome.length > maxTreeKeys) errors.push({ OpIndex: position, What: TREE_TOO_LARGE });
+    else for (const result of outcome) results.push(result);
   });
   return errors.length > 0 ? { Results: [], Errors: errors } : { Results: results, Errors: [] };
 }

@@ -2,6 +2,7 @@ import type { Authorizer } from '@lictor/mesh/internal';
 import { type KvWrite, Secret, type TxnOperation, type TxnReply } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { NO_PROXY } from '../../fsm/catalog/rows.ts';
+import { kvTable } from '../../state/tables/kv.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 
 const servers: TestServer[] = [];
@@ -250,3 +251,15 @@ function service(Verb: 'set' | 'delete', ID: string, Service: string, rest: obje
   };
   return { Service: { Verb, Node: 'n', Service: fields as never } };
 }
+
+it('reads a tree of any size, unless the transaction also writes', async () => {
+  const server = await start();
+  const row = { Value: Buffer.alloc(0), Flags: 0, LockIndex: 0, Session: '', CreateIndex: 1, ModifyIndex: 1 };
+  const { rows } = server.store.writable(kvTable);
+  for (let at = 0; at < 150_000; at++) {
+    const entry = { ...row, Key: `t/${at}` };
+    rows.set(entry.Key, entry);
+  }
+  expect((await read(server, kv('get-tree', 't/'))).Results.length).toBe(150_000);
+  expect(await apply(server, kv('get-tree', 't/'), kv('set', 'a'))).toEqual(failure(expect.stringContaining('a transaction that writes')));
+});
