@@ -100,6 +100,10 @@ describe.skipIf(CONSUL === '')('migrate with a real Consul', () => {
     const refusal = async (...flags: readonly string[]): Promise<string> => (await lictor.run('migrate', 'sync', '-once', ...flags)).stderr;
     expect(await refusal(...syncFlags(), '-snapshot-index=1')).toContain('restore a snapshot of this Consul in Lictor first');
     if (IS_CONSUL_1_8) legacy = await createLegacyToken();
+    for (const Node of ['old', 'printer']) {
+      const { ID } = await put<{ ID: string }>(consul, 'session/create', { Node, Behavior: 'delete', Checks: [], NodeChecks: [] });
+      await consul.api.kv.put(`held/${Node}`, 'alive', { acquire: ID });
+    }
     indexFlag = await restoreSnapshot(consul, lictor);
     const narrow = await put<Token>(consul, 'acl/token', { ServiceIdentities: [{ ServiceName: 'web' }] });
     const refusals = await Promise.all([
@@ -143,6 +147,33 @@ describe.skipIf(CONSUL === '')('migrate with a real Consul', () => {
       await get<{ ID: string }[]>(consul, 'connect/intentions').then((all) => all.map(({ ID }) => ({ ID }))),
     );
     expect(await nodesOf(lictor)).toEqual(['new', 'old-via-consul', 'printer']);
+  });
+
+  it("keeps the keys that Consul's sessions hold, when the snapshot's copies of those sessions end", async () => {
+    for (const { ID } of await get<{ ID: string }[]>(lictor, 'session/list')) await lictor.api.session.destroy(ID);
+    expect(await Promise.all(['held/old', 'held/printer'].map(valueOf))).toEqual(['alive', 'alive']);
+  });
+
+  it('keeps an entry whose name changes case, and the intentions for each spelling of a destination', async () => {
+    for (const Name of ['Cart', 'cart']) {
+      await put(consul, 'config', { Kind: 'service-resolver', Name, ConnectTimeout: '3s' });
+      await intend(`to-${Name === 'cart' ? 'lower' : 'upper'}`, Name, 'deny');
+      // Passes do not overlap, so the second of these entries arrives after the pass that copied the changes above has ended.
+      for (const ConnectTimeout of ['1s', '2s']) {
+        await put(consul, 'config', { Kind: 'service-resolver', Name: 'marker', ConnectTimeout });
+        await expect.poll(() => get(lictor, 'config/service-resolver/marker')).toMatchObject({ ConnectTimeout });
+      }
+    }
+    expect.soft(await get(lictor, 'config/service-resolver')).toMatchObject([{ Name: 'cart' }, { Name: 'marker' }]);
+    await expect.poll(() => get(lictor, 'config/service-intentions/cart')).toHaveProperty('Sources.length', 2);
+  });
+
+  it('follows keys whose names are unusual in a URL', async () => {
+    const keys = ['odd/', 'odd/ ?#%2F+é', 'odd/../b', 'odd/./c', 'odd//a'];
+    await consul.api.txn.apply(keys.map((Key) => ({ KV: { Verb: 'set', Key, Value: 'x' } })));
+    await expect.poll(() => get(lictor, 'kv/odd?keys')).toEqual(keys);
+    await consul.api.kv.delete('odd', { recurse: true });
+    await expect.poll(async () => (await lictor.api.kv.keys('odd')).value).toEqual([]);
   });
 
   it('follows policies, roles, tokens, auth methods and binding rules, with their IDs and secrets', async () => {

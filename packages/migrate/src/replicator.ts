@@ -1,4 +1,5 @@
 import type { Logger } from '@lictor/base';
+import { foldName } from '@lictor/protocol/internal';
 import type { LictorClient } from '@lictor/sdk';
 import { type Changes, findChanges, PENDING, RESTORED, type Row } from './changes.ts';
 import { readVersions, writeVersions } from './record.ts';
@@ -7,6 +8,8 @@ import type { Problem } from './task.ts';
 /** A kind of data whose changes in Consul are repeated in Lictor. */
 export interface ReplicatedResource<R extends Row> {
   readonly name: string;
+  /** Whether IDs that differ only in case name the same row. Default: false. */
+  readonly ignoresCase?: boolean;
   /** Lists the rows that Lictor has now. */
   listOwn(): Promise<readonly { readonly id: string; readonly createIndex: number }[]>;
   /** Makes the changes in Lictor. @returns those that it did not make, with the row's ID in `what` */
@@ -36,7 +39,7 @@ export class Replicator<R extends Row> {
     for (;;) {
       const changes = findChanges(rows, this.#copied, this.#deps.snapshotIndex);
       const count = changes.writes.length + changes.removals.length;
-      const problems = count === 0 ? [] : await this.#apply(changes, this.#copied);
+      const problems = count === 0 ? [] : await this.#apply(changes, rows, this.#copied);
       if (problems.length > 0 && problems.length < count) continue;
       return problems.map(({ what, why }) => ({ what: `${JSON.stringify(what)} is not current`, why }));
     }
@@ -48,9 +51,9 @@ export class Replicator<R extends Row> {
     return new Map([...restored.map(({ id }) => [id, RESTORED] as const), ...(await readVersions(lictor, this.#resource.name))]);
   }
 
-  async #apply(changes: Changes<R>, copied: Map<string, string>): Promise<readonly Problem[]> {
+  async #apply(changes: Changes<R>, rows: readonly R[], copied: Map<string, string>): Promise<readonly Problem[]> {
     const { lictor, logger } = this.#deps;
-    const { name } = this.#resource;
+    const { name, ignoresCase = false } = this.#resource;
     const note = async (versions: readonly (readonly [string, string | undefined])[]): Promise<void> => {
       await writeVersions(lictor, name, versions);
       for (const [id, version] of versions) {
@@ -60,7 +63,9 @@ export class Replicator<R extends Row> {
     };
 
     await note(changes.writes.filter(({ id }) => copied.get(id) !== PENDING).map(({ id }) => [id, PENDING]));
-    const problems = await this.#resource.apply(changes);
+    // The former spelling of a row is only forgotten, because its removal would remove the row.
+    const present = new Set(ignoresCase ? rows.map(({ id }) => foldName(id)) : []);
+    const problems = await this.#resource.apply({ ...changes, removals: changes.removals.filter(({ id }) => !present.has(foldName(id))) });
     const refused = new Set(problems.map(({ what }) => what));
     const written = changes.writes.filter(({ id }) => !refused.has(id));
     const removed = changes.removals.filter(({ id }) => !refused.has(id));

@@ -114,3 +114,13 @@ describe('findRequests', () => {
     ]);
   });
 });
+
+it('takes IDs that differ only in case for the same service or check, as both catalogs do', () => {
+  const requests = findRequests(node('a', undefined, ['WEB']), node('a', undefined, ['web']), new Map());
+  expect(requests.map(({ action }) => action)).toEqual(['register', 'register']);
+
+  const failing = { ...node('a', 'passing'), Checks: [check('serfHealth', 'passing'), check('alive', 'critical', 'WEB')] };
+  expect(copiesOf([failing]).flatMap((copy) => findRequests(copy, undefined, new Map()))[1]?.body).toMatchObject({
+    Checks: [{ Status: 'critical', ServiceID: 'web' }],
+  });
+});

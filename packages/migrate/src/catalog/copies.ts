@@ -49,14 +49,14 @@ function copyOf(node: CatalogNode, from: Cluster['name']): CatalogNode {
   const origin = from.toLowerCase();
   // A mesh gateway reaches only the datacenters and peers of its own cluster, so the other cluster must not send calls to it.
   const Services = servicesOf(node).filter(({ Kind }) => Kind !== 'mesh-gateway');
-  const ids = new Set(['', ...Services.map(({ ID }) => ID)]);
+  const ids = new Set(['', ...Services.map(({ ID }) => foldName(ID))]);
   return {
     ...node,
     ID: '',
     Node: `${node.Node}-via-${origin}`,
     Meta: { ...node.Meta, [COPY_MARK]: origin },
     Services,
-    Checks: node.Checks.filter(({ ServiceID }) => ids.has(ServiceID)).map(resultOf),
+    Checks: node.Checks.filter(({ ServiceID }) => ids.has(foldName(ServiceID))).map(resultOf),
   };
 }
 

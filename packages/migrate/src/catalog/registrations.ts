@@ -1,4 +1,5 @@
 import { isObject } from '@lictor/base';
+import { foldName } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { digestOf } from '../changes.ts';
 import type { CatalogCheck, CatalogNode, CatalogService } from './nodes.ts';
@@ -29,20 +30,23 @@ export function findRequests(wanted: CatalogNode, present: CatalogNode | undefin
   const node = { ID, Node, Address, TaggedAddresses, NodeMeta };
   const services = new Set(present?.Services.map((service) => service.ID));
   const statuses = new Map(present?.Checks.map(({ CheckID, Status }) => [CheckID, Status]));
-  const checks = Map.groupBy(wanted.Checks, ({ ServiceID }) => ServiceID);
+  const checks = Map.groupBy(wanted.Checks, ({ ServiceID }) => foldName(ServiceID));
 
   const registrations = [undefined, ...wanted.Services].flatMap((service): Request[] => {
     const part = service?.ID ?? '';
-    const Checks = (checks.get(part) ?? []).map((check) => writableCheck(check, Node));
+    const Checks = (checks.get(foldName(part)) ?? []).map((check) => writableCheck({ ...check, ServiceID: part }, Node));
     const body = { ...node, Checks, Service: service && writableService(service) };
     const digest = digestOf(body);
     const exists = service === undefined ? present !== undefined : services.has(part);
     const isCurrent = exists && registered.get(part) === digest && Checks.every(({ CheckID, Status }) => statuses.get(CheckID) === Status);
     return isCurrent ? [] : [{ action: 'register', part, digest, body }];
   });
-  const goneServices = services.difference(new Set(wanted.Services.map((service) => service.ID)));
-  const wantedChecks = new Set(wanted.Checks.map(({ CheckID }) => CheckID));
-  const goneChecks = present?.Checks.filter(({ CheckID, ServiceID }) => !wantedChecks.has(CheckID) && !goneServices.has(ServiceID)) ?? [];
+  // Catalogs ignore the case of IDs, so removing a former spelling would remove what has just been registered.
+  const wantedServices = new Set(wanted.Services.map((service) => foldName(service.ID)));
+  const wantedChecks = new Set(wanted.Checks.map(({ CheckID }) => foldName(CheckID)));
+  const goneServices = new Set(services.values().filter((id) => !wantedServices.has(foldName(id))));
+  const goneChecks =
+    present?.Checks.filter(({ CheckID, ServiceID }) => !wantedChecks.has(foldName(CheckID)) && !goneServices.has(ServiceID)) ?? [];
   return [
     ...registrations,
     ...Array.from(goneServices, (ServiceID) => ({ action: 'deregister', body: { Node, ServiceID } }) as const),

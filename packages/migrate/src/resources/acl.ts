@@ -58,6 +58,7 @@ export function aclResource(consul: Cluster, lictor: Cluster): ReplicatedResourc
 
   return {
     name: 'acl',
+    ignoresCase: true,
     listOwn: async () => (await Promise.all(aclListings(lictor).map((listing) => listing.read(CONSISTENT)))).flatMap(({ value }) => value),
     // Revocations come first. Other removals come last, so that a token whose policy is replaced is never without both.
     apply: async ({ writes, removals }) => {

@@ -40,6 +40,7 @@ export function entryResource({ client }: Cluster): ReplicatedResource<EntryRow>
   };
   return {
     name: 'config',
+    ignoresCase: true,
     listOwn: async () =>
       (await Promise.all(WRITTEN_KINDS.map(list))).flat().map((entry) => ({ id: idOf(entry), createIndex: entry.CreateIndex })),
     // An entry that only allows is removed before the writes, and one that denies after them, so no call passes that neither state allows.

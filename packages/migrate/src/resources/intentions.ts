@@ -1,3 +1,4 @@
+import { foldName } from '@lictor/protocol/internal';
 import type { ConfigEntryInput } from '@lictor/sdk';
 
 // Consul 1.8 keeps each intention by itself. Later versions, and Lictor, keep those of one destination in a `service-intentions` entry.
@@ -28,15 +29,16 @@ export function groupIntentions(intentions: readonly LegacyIntention[]): Intenti
   const deciding = intentions
     .filter(({ SourceNS, DestinationNS }) => [SourceNS, DestinationNS].every((namespace) => namespace === 'default' || namespace === '*'))
     .toSorted((a, b) => a.Precedence - b.Precedence);
-  return Array.from(
-    Map.groupBy(deciding, ({ DestinationName }) => DestinationName),
-    ([Name, group]) => {
-      const sources = new Map(
-        group.map(({ ID, SourceName, Action, Description = '' }) => [SourceName, { Name: SourceName, Action, Description, LegacyID: ID }]),
-      );
-      return { Kind: 'service-intentions', Name, Sources: [...sources.values()].toSorted((a, b) => (a.Name < b.Name ? -1 : 1)) };
-    },
-  );
+  return Array.from(Map.groupBy(deciding, ({ DestinationName }) => foldName(DestinationName)).values(), (group) => {
+    const Name = group[0]?.DestinationName ?? '';
+    const sources = new Map(
+      group.map(({ ID, SourceName, Action, Description = '' }) => [
+        foldName(SourceName),
+        { Name: SourceName, Action, Description, LegacyID: ID },
+      ]),
+    );
+    return { Kind: 'service-intentions', Name, Sources: [...sources.values()].toSorted((a, b) => (a.Name < b.Name ? -1 : 1)) };
+  });
 }
 
 /** Removes the IDs, times and metadata that the older API gives to sources, and that a written entry must not have. */
