@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { messageOf } from '@lictor/base';
+import { decode, registerRequest } from '@lictor/protocol/internal';
 import { createTestServer } from '@lictor/server/internal/testing';
 import { sampleOf } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Entry, type Step, stepsOf } from './entry-steps.ts';
 
-/** One line for each seed, with one character for each step. `record-verdicts.ts` writes them. */
+/** One line for each seed, with one character for each entry and then for each registration. `record-verdicts.ts` writes them. */
 const VERDICTS = readFileSync(new URL('consul-verdicts.txt', import.meta.url), 'utf8')
   .trim()
   .split('\n');
@@ -34,13 +35,16 @@ function after(entries: ReadonlyMap<string, Entry>, { entry, isRemoval }: Step):
 }
 
 it.each(sampleOf([...VERDICTS.entries()], 40))(
-  'accepts and rejects the config entries of sequence %i as Consul 1.21 does',
-  async (seed, verdicts) => {
+  'accepts and rejects the config entries and registrations of sequence %i as Consul 1.21 does',
+  async (seed, line) => {
+    const [verdicts = '', registrations = ''] = line.split(' ');
     const server = await createTestServer();
     onTestFinished(() => server.stop());
     let entries: ReadonlyMap<string, Entry> = new Map();
     for (const [at, step] of stepsOf(seed).entries()) {
-      const { entry, isRemoval } = step;
+      const { entry, isRemoval, registration } = step;
+      const problem = await server.port.call('Catalog.Register', decode(registerRequest, registration)).then(() => undefined, messageOf);
+      expect(problem === undefined, JSON.stringify({ at, problem, registration })).toBe(registrations[at] === '+');
       if (verdicts[at] === 'l' && !bypassesRouting(after(entries, step))) continue;
       const call = isRemoval
         ? server.port.call('ConfigEntry.Delete', { kind: entry.Kind, name: entry.Name })

@@ -1,10 +1,14 @@
-import { aclFlag, MANAGEMENT_TOKEN } from '@lictor/test-kit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { aclFlag, MANAGEMENT_TOKEN, until } from '@lictor/test-kit';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
+import { ConsulAgent, findConsul } from '../support/consul.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Call = readonly [path: string, body: unknown];
 
+const CONSUL = findConsul() ?? '';
 const NODE = 'store';
 const SERVICE = { ID: 'web1', Service: 'web', Tags: ['a'], Address: '127.0.0.2', Ports: [{ Name: 'http', Port: 80, Default: true }] };
 const CHECK = { CheckID: 'alive', Name: 'lives', ServiceID: 'web0', ServiceName: 'web', Status: 'passing', Definition: { TTL: '1h' } };
@@ -35,14 +39,18 @@ const viaCatalog = (parts: Fields): Call => ['catalog/register', { Node: NODE, S
 const serviceTxn = (Verb: string, Service: Fields): Call => ['txn', [{ Service: { Verb, Node: NODE, Service } }]];
 const checkTxn = (Verb: string, check: Fields): Call => ['txn', [{ Check: { Verb, Check: { Node: NODE, ...check } } }]];
 
-async function put([path, body]: Call, token = MANAGEMENT_TOKEN): Promise<{ readonly isAccepted: boolean; readonly text: string }> {
+async function put(
+  [path, body]: Call,
+  token = MANAGEMENT_TOKEN,
+  { address }: { readonly address: string } = agent,
+): Promise<{ readonly isAccepted: boolean; readonly text: string }> {
   const init = { method: 'PUT', body: JSON.stringify(body), headers: { 'x-consul-token': token } };
-  const response = await fetch(`http://${agent.address}/v1/${path}`, init);
+  const response = await fetch(`http://${address}/v1/${path}`, init);
   return { isAccepted: response.ok, text: await response.text() };
 }
 
-function get<T = Fields[]>(path: string): Promise<T> {
-  return agent.json<T>(`/v1/${path}`, { headers: { 'x-consul-token': MANAGEMENT_TOKEN } });
+function get<T = Fields[]>(path: string, from = agent): Promise<T> {
+  return from.json<T>(`/v1/${path}`, { headers: { 'x-consul-token': MANAGEMENT_TOKEN } });
 }
 
 /** Registers the node anew, with a check and a session of its own, and instances of `db` and `web`. Returns the session's ID. */
@@ -57,9 +65,9 @@ async function resetNode(): Promise<string> {
   return (JSON.parse((await put(['session/create', { Node: NODE, NodeChecks: ['disk'] }])).text) as { ID: string }).ID;
 }
 
-async function readRows(): Promise<readonly Fields[]> {
-  const { Services } = await get<{ Services: Fields[] }>(`catalog/node-services/${NODE}`);
-  const rows = [...Services, ...(await get(`health/node/${NODE}`))];
+async function readRows(node = NODE, from = agent): Promise<readonly Fields[]> {
+  const { Services } = await get<{ Services: Fields[] }>(`catalog/node-services/${node}`, from);
+  const rows = [...Services, ...(await get(`health/node/${node}`, from))];
   return rows.map(({ CreateIndex: _created, ModifyIndex: _modified, ...row }) => row);
 }
 
@@ -68,8 +76,14 @@ async function resultOf(call: Call): Promise<readonly Fields[] | 'refused'> {
   return (await put(call)).isAccepted ? readRows() : 'refused';
 }
 
+/** Replaces the services in the agent's files, and reloads them. */
+function reloadWith(services: readonly Fields[]): ReturnType<typeof put> {
+  writeFileSync(join(agent.folder, 'services.json'), JSON.stringify({ services }));
+  return put(['agent/reload', null]);
+}
+
 beforeAll(async () => {
-  agent = await (await TestAgent.create()).start('-dev', aclFlag('default_policy = "deny"'));
+  agent = await (await TestAgent.create()).start('-dev', '-node=own', '-config-dir=.', aclFlag('default_policy = "deny"'));
   const { text } = await put(['acl/token', { ServiceIdentities: [{ ServiceName: 'web' }] }]);
   webToken = (JSON.parse(text) as { SecretID: string }).SecretID;
 });
@@ -86,16 +100,80 @@ describe('a row with a field that is omitted, empty, in another case or foreign'
     for (const [registration, txn] of writes) expect.soft(await resultOf(txn), JSON.stringify(txn)).toEqual(await resultOf(registration));
   });
 
-  it("has the same result in the agent's API", async () => {
-    const essentials = ({ ID, Service, Tags, Address, Port = 0 }: Fields) => ({ ID, Service, Tags, Address, Port });
+  const essentials = ({ ID, Service, Tags, Address, Port = 0, CheckID, ServiceID, Status }: Fields) => ({
+    ID,
+    Service,
+    Tags,
+    Address,
+    Port,
+    CheckID,
+    ServiceID,
+    Status,
+  });
+
+  it.each([
+    ['API', (service: Fields) => put(['agent/service/register', service]), (id: string) => put([`agent/service/deregister/${id}`, null])],
+    ['files', (service: Fields) => reloadWith([service]), () => reloadWith([])],
+  ])("has the same result in the agent's %s", async (_where, add, remove) => {
+    onTestFinished(async () => void (await reloadWith([])));
     for (const { Service: Name, ...fields } of services.filter(({ PeerName }) => !PeerName)) {
       const rows = await resultOf(viaCatalog({ Service: { Service: Name, ...fields } }));
-      const { isAccepted } = await put(['agent/service/register', { Name, ...fields }]);
-      expect(isAccepted, JSON.stringify(fields)).toBe(rows !== 'refused');
+      const { isAccepted, text } = await add({ Name, ...fields });
+      expect(isAccepted, JSON.stringify({ Name, fields, text })).toBe(rows !== 'refused');
       if (rows === 'refused') continue;
       const [local = {}] = Object.values(await get<Record<string, Fields>>('agent/services'));
       expect(rows.map(essentials)).toContainEqual(essentials(local));
-      await put([`agent/service/deregister/${String(local['ID'])}`, null]);
+      await remove(String(local['ID']));
+    }
+  });
+
+  it.skipIf(CONSUL === '')('has the same result when it is registered in Consul and imported', async () => {
+    const [consul, importer] = await Promise.all([ConsulAgent.start(CONSUL), (await TestAgent.create()).start('-dev')]);
+    onTestFinished(async () => void (await Promise.all([consul.stop(), importer.stop()])));
+    const bodies = [
+      // Consul 1.8 has no named ports.
+      ...services.map((service) => ({ Service: { ...service, Ports: undefined } })),
+      ...checks.map((Check) => ({ Service: { ID: 'web0', Service: 'web' }, Check })),
+    ];
+    const nodes: string[] = [];
+    for (const [at, body] of bodies.entries()) {
+      const call: Call = ['catalog/register', { Node: `n${at}`, Address: '127.0.0.9', ...body }];
+      if (!(await put(call)).isAccepted) continue;
+      expect(await put(call, '', consul), JSON.stringify(call)).toMatchObject({ isAccepted: true });
+      nodes.push(`n${at}`);
+    }
+    const archive = await (await fetch(`http://${consul.address}/v1/snapshot`)).arrayBuffer();
+    await importer.json('/v1/snapshot', { method: 'PUT', body: archive });
+    expect(nodes.length).toBeGreaterThan(bodies.length / 2);
+    for (const node of nodes) expect.soft((await readRows(node, importer)).map(essentials)).toEqual((await readRows(node)).map(essentials));
+  });
+
+  it("lets a service's token change nothing on the node of an agent, once that has synced", async () => {
+    const onOwnNode = (call: Call) => JSON.parse(JSON.stringify(call).replaceAll(`"${NODE}"`, '"own"')) as Call;
+    const sync = async (): Promise<void> => {
+      // Only a full sync removes this instance, which the agent does not have. A new agent token starts one.
+      await put(onOwnNode(viaCatalog({ Service: { Service: 'stray' } })));
+      const { text } = await put(['acl/token', { Policies: [{ Name: 'global-management' }] }]);
+      await put(['agent/token/agent', { Token: (JSON.parse(text) as { SecretID: string }).SecretID }]);
+      await expect.poll(() => get('catalog/service/stray')).toEqual([]);
+    };
+    const readAll = async () => [...(await readRows('own')), ...(await get('session/node/own'))];
+    const passing = { TTL: '1h', Status: 'passing' };
+    await put(['agent/check/register', { Name: 'disk', ...passing }]);
+    await put(['agent/service/register', { ID: 'db1', Name: 'db', Check: { CheckID: 'replica', ...passing } }]);
+    await put(['agent/service/register', { ID: 'web0', Name: 'web' }]);
+    // Syncs do not overlap, so the first has ended when the second shows.
+    await sync();
+    await sync();
+    // The session ends if one of its checks fails or is removed, however briefly.
+    const session: Call = ['session/create', { NodeChecks: ['serfHealth', 'disk'], ServiceChecks: [{ ID: 'replica' }] }];
+    const { text } = await until(async () => put(session).then((reply) => reply.isAccepted && reply));
+    onTestFinished(async () => void (await put([`session/destroy/${(JSON.parse(text) as { ID: string }).ID}`, null])));
+    const before = await readAll();
+    for (const entryPoint of [0, 1, 2] as const) {
+      for (const calls of writes) await put(onOwnNode(calls[entryPoint]), webToken);
+      await sync();
+      await expect.poll(readAll).toEqual(before);
     }
   });
 

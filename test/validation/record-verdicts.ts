@@ -19,12 +19,22 @@ async function verdictOf({ entry, isRemoval }: Step): Promise<string> {
   return text.includes('listener protocol') ? 'l' : '-';
 }
 
+async function registrationVerdictOf({ registration }: Step): Promise<string> {
+  const response = await fetch(`http://${consul.address}/v1/catalog/register`, { method: 'PUT', body: JSON.stringify(registration) });
+  await response.text();
+  return response.ok ? '+' : '-';
+}
+
 try {
   const snapshotUrl = `http://${consul.address}/v1/snapshot`;
   const empty = await (await fetch(snapshotUrl)).arrayBuffer();
   for (let seed = 0; seed < SEQUENCES; seed++) {
-    for (const step of stepsOf(seed)) process.stdout.write(await verdictOf(step));
-    process.stdout.write('\n');
+    let [entries, registrations] = ['', ''];
+    for (const step of stepsOf(seed)) {
+      registrations += await registrationVerdictOf(step);
+      entries += await verdictOf(step);
+    }
+    process.stdout.write(`${entries} ${registrations}\n`);
     const restored = await fetch(snapshotUrl, { method: 'PUT', body: empty });
     if (!restored.ok) throw new Error(await restored.text());
   }
