@@ -18,8 +18,8 @@ export interface BuildEnvironment extends EnvoyEnvironment {
   /** Where Envoy sends the access logs from which the agent counts observed traffic. Default: Envoy reports no traffic. */
   readonly trafficLog?: TrafficLog | undefined;
   /**
-   * Puts the HTTP filters that carry the intentions into `Resources.filters`, which the caller then has to serve by ECDS. A changed intention
-   * then applies to open connections. Default: false, and listeners contain these filters.
+   * Puts the filters that carry the intentions into `Resources.filters`, which the caller then has to serve by ECDS. A changed intention
+   * then applies to open HTTP connections. Default: false, and listeners contain these filters.
    */
   readonly discoversFilters?: boolean | undefined;
 }

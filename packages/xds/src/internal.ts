@@ -1,5 +1,5 @@
 // The other packages of Lictor import these. They are no public API and may change in any release.
-export { withAccessRulesOf } from './access-rules.ts';
+export { buildAccessRules, withAccessRulesOf } from './access-rules.ts';
 export { ADS_SERVICE, type AdsNode, decodeAdsNode, decodeAdsRequest, encodeAdsResponse } from './ads/codec.ts';
 export { ResourceEncoder } from './ads/encoder.ts';
 export { AdsSession } from './ads/session.ts';

@@ -7,6 +7,7 @@ import {
   type AdsRequest,
   AdsSession,
   type AdsVariant,
+  buildAccessRules,
   decodeAdsRequest,
   encodeAdsResponse,
   explainRejection,
@@ -148,7 +149,7 @@ export class AdsStream {
     const known = this.#causes;
     this.#causes = new Map();
     for (const { kind, names, detail } of this.#session.rejections()) {
-      const causes = known.get(detail) ?? explainRejection(this.#built!.snapshot, detail);
+      const causes = known.get(detail) ?? (this.#built === undefined ? [] : explainRejection(this.#built.snapshot, detail));
       this.#causes.set(detail, causes);
       if (!known.has(detail))
         logger.error('the proxy has rejected its configuration', { kind, names: names.join(), detail, causes: causes.join('; ') });
@@ -156,7 +157,7 @@ export class AdsStream {
   }
 
   #needsSubstitutes(): boolean {
-    return !this.#hasSubstitutes && this.#accepted !== undefined && this.#session.inboundState() === 'rejected';
+    return !this.#hasSubstitutes && this.#session.inboundState() === 'rejected';
   }
 
   async #build(): Promise<void> {
@@ -181,15 +182,22 @@ export class AdsStream {
       this.#deps.logger.error('the configuration cannot be built, so the proxy keeps what it has', { error });
     this.#buildError = error;
     if (error !== '' && this.#built !== undefined) built = yield* this.#translate(withAccessRulesOf(snapshot, this.#built.snapshot));
-    if (typeof built !== 'string') this.#use(built);
+    if (typeof built === 'string') yield* this.#addAccessRules(snapshot);
+    else this.#use(built);
     this.#isBuilding = false;
   }
 
-  /** A rejected listener would keep its old intentions, so it is built again from the settings that the proxy has last accepted. */
+  /** Only a new listener drains the connections of denied callers, so it is built from the last accepted settings if they are known. */
   *#buildSubstitutes(): Steps {
+    const { snapshot } = this.#built!;
     this.#hasSubstitutes = true;
-    const built = yield* this.#translate(withAccessRulesOf(this.#built!.snapshot, this.#accepted!));
-    if (typeof built !== 'string') this.#session.substituteListeners(built.resources);
+    yield* this.#addAccessRules(snapshot);
+    const built = this.#accepted && (yield* this.#translate(withAccessRulesOf(snapshot, this.#accepted)));
+    if (typeof built === 'object') this.#session.substituteListeners(built.resources);
+  }
+
+  *#addAccessRules(snapshot: ProxySnapshot): Steps {
+    this.#session.addAccessRules(yield* this.#deps.encoder.encode(yield* buildAccessRules(snapshot)));
   }
 
   /** Returns the translation, or why there is none. */

@@ -16,7 +16,6 @@ import type { EncodedResource, EncodedResources, ResourcesByName } from './types
 
 /** A version has 128 bits of the hash, so that nobody can craft a resource that collides with another proxy's. */
 const VERSION_LENGTH = 32;
-const NETWORK_RBAC = 'envoy.extensions.filters.network.rbac.v3.RBAC';
 
 /** Encodes each distinct resource once, and forgets it when no stream has it any longer. */
 export class ResourceEncoder {
@@ -81,8 +80,7 @@ export class ResourceEncoder {
       children,
       clusters: [...clusters.union(mirrors)],
       ...(mirrors.size > 0 && { mirrors: [...mirrors.difference(clusters)] }),
-      ...(filters.size > 0 && { filters: [...filters] }),
-      ...((filters.size > 0 || types.has(NETWORK_RBAC)) && { hasIntentions: true }),
+      ...(filters.size > 0 && { filters: [...filters], hasIntentions: true }),
     };
     const encoded = { name: resourceName(resource), version, ...references, ...(yield* encodeAny(kind, resource, types)) };
     this.#byVersion.set(version, encoded);

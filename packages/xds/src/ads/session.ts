@@ -4,6 +4,7 @@ import { Subscription } from './subscription.ts';
 import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, EncodedResources, Rejection } from './types.ts';
 
 const PUSH_ORDER = ['secrets', 'clusters', 'endpoints', 'listeners', 'routes', 'filters'] as const;
+const ACCESS_KINDS = ['secrets', 'filters'] as const;
 const CHILD_KINDS: Partial<Record<ResourceKind, ResourceKind>> = { clusters: 'endpoints', listeners: 'routes' };
 /**
  * Limits the names and versions that match no resource, as all do until the first update. A gateway that resumes 10,000 resources of each
@@ -15,7 +16,7 @@ const MAX_UNKNOWN_MIB = 24;
  * One stream of the aggregated discovery service, without I/O. It takes requests and resources, and returns responses in
  * make-before-break order (https://www.envoyproxy.io/docs/envoy/latest/api-docs/xds_protocol).
  *
- * 1. Nothing is sent before the first `update`, so a proxy keeps what it has while the agent knows nothing.
+ * 1. Only access rules are sent before the first `update`, so a proxy keeps what it has while the agent knows nothing.
  * 2. Secrets, clusters and endpoints wait for no other kind. Envoy acknowledges a cluster only when it has its endpoints and secrets.
  * 3. A listener, route or filter waits until the proxy has the clusters that it names, and for no others. Filters wait together, because the
  *    intentions in one filter depend on the JWTs that another has verified.
@@ -26,6 +27,7 @@ const MAX_UNKNOWN_MIB = 24;
 export class AdsSession {
   readonly #of: Readonly<Record<ResourceKind, Subscription>>;
   #hasResources = false;
+  #hasAccessRules = false;
   #sentCount = 0;
 
   constructor(variant: AdsVariant) {
@@ -58,6 +60,12 @@ export class AdsSession {
     for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind] ?? new Map();
   }
 
+  /** Adds secrets and filters until the next update, for the listeners that the proxy has to keep. */
+  addAccessRules(resources: EncodedResources): void {
+    this.#hasAccessRules = true;
+    for (const kind of ACCESS_KINDS) this.#of[kind].available = new Map([...this.#of[kind].available, ...(resources[kind] ?? [])]);
+  }
+
   /** Says what has become of the listeners of the last update that enforce intentions. */
   inboundState(): 'accepted' | 'rejected' | 'pending' {
     const { listeners } = this.#of;
@@ -78,7 +86,8 @@ export class AdsSession {
 
   /** The responses that can be sent now. The caller sends all of them, in this order. */
   takeResponses(): AdsResponse[] {
-    return this.#hasResources ? PUSH_ORDER.flatMap((kind) => this.#respond(kind) ?? []) : [];
+    if (!this.#hasResources && !this.#hasAccessRules) return [];
+    return (this.#hasResources ? PUSH_ORDER : ACCESS_KINDS).flatMap((kind) => this.#respond(kind) ?? []);
   }
 
   accepted(): Accepted[] {

@@ -14,7 +14,7 @@ export type Resource<Kind extends ResourceKind = ResourceKind> = ProtoMessage<(t
 
 /** The configuration of one Envoy. Each resource has a `name` that is unique in its kind; that of endpoints is `cluster_name`. */
 export type Resources = { readonly [Kind in Exclude<ResourceKind, 'filters'>]: readonly Resource<Kind>[] } & {
-  /** HTTP filters that listeners discover by ECDS. Absent when they contain all their filters. */
+  /** The filters that listeners discover by ECDS. Absent when they contain all their filters. */
   readonly filters?: readonly Resource<'filters'>[];
   /** Settings that were ignored, each with its reason. */
   readonly warnings: readonly string[];

@@ -14,6 +14,7 @@ import { jwtFilters } from './jwt.ts';
 import { forAllHosts, httpManager, maxHeadersKb, tcpProxy } from './listeners.ts';
 import { acceptRelayedCallers } from './peering.ts';
 import { JWT_FILTER } from './rbac/claims.ts';
+import { admittedNames } from './rbac/handshake.ts';
 import { JOIN_FILTER, joinHeaderLines } from './rbac/headers.ts';
 import type { RbacScope } from './rbac/origins.ts';
 import { rbacRules } from './rbac/rules.ts';
@@ -43,7 +44,7 @@ export function inboundChain(set: ResourceSet, { service, leaf, inbound, statPre
   const config = new OpaqueConfig(inbound.Config, set.warn);
   const limit = connectionLimit(config.count('max_inbound_connections'));
   if (!isHttpLike(inbound.Protocol)) {
-    return { transport_socket, filters: [authorizeConnections(set, inbound), ...limit, tcpProxy(set, statPrefix, cluster)] };
+    return { transport_socket, ...authorizeConnections(set, service, inbound, [...limit, tcpProxy(set, statPrefix, cluster)]) };
   }
   const central = new OpaqueConfig(inbound.ServiceDefaults?.Meta, set.warn);
   const maxAgeMs = config.durationMs('max_connection_age') ?? central.durationMs('lictor-max-connection-age');
@@ -77,12 +78,23 @@ export function lockedOutCallers({ Intentions, Audit }: InboundSnapshot): Pick<F
   return denied.length === 0 ? {} : { metadata: { filter_metadata: { lictor: { denied } } } };
 }
 
-export function authorizeConnections(set: ResourceSet, inbound: InboundSnapshot): NetworkFilter {
+/** Puts the intentions in front of a TCP chain's own filters. */
+export function authorizeConnections(
+  set: ResourceSet,
+  service: string,
+  inbound: InboundSnapshot,
+  filters: readonly NetworkFilter[],
+): FilterChain {
   const rules = rbacRules(set.snapshot, inbound, 'connections');
-  return namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
+  const rbac = namedConfig('envoy.filters.network.rbac', 'envoy.extensions.filters.network.rbac.v3.RBAC', {
     stat_prefix: 'connect_authz',
     ...rules,
   });
+  if (!set.discoversFilters) return { filters: [rbac, ...filters] };
+  // A discovered filter applies only to new connections. The metadata changes with the callers, so that Envoy drains the open ones.
+  const peers = ['', ...(inbound.Peers ?? []).map(({ PeerName }) => PeerName)];
+  const admitted = peers.map((peer) => admittedNames(inbound, peer));
+  return { metadata: { filter_metadata: { lictor: { admitted } } }, filters: [addDiscoveredFilter(set, service, rbac), ...filters] };
 }
 
 /** Puts normalisation, JWTs and intentions in front of a connection manager's own filters. */
@@ -175,10 +187,14 @@ function intentionFilters(
   const tokens = jwtFilters(set, inbound.JwtProviders);
   const joining = joinHeaderLines(inbound.Intentions);
   if (!set.discoversFilters) return [...tokens, ...joining, rbac];
-  // A discovered filter has the name of its resource. A sidecar keeps Envoy's names, by which extensions choose their places.
+  return [tokens[0] ?? NO_TOKENS, joining[0] ?? NO_JOINING, rbac].map((filter) => addDiscoveredFilter(set, service, filter));
+}
+
+/** A discovered filter has the name of its resource. A sidecar keeps Envoy's names, by which extensions choose their places. */
+function addDiscoveredFilter(set: ResourceSet, service: string, { name, typed_config }: NetworkFilter): NetworkFilter {
   const prefix = set.registration.Kind === 'connect-proxy' ? '' : `${service}/`;
-  return [tokens[0] ?? NO_TOKENS, joining[0] ?? NO_JOINING, rbac].map(({ name, typed_config }) => ({
+  return {
     name: set.add('filters', `${prefix}${name}`, { typed_config }),
     config_discovery: { config_source: set.ads, type_urls: [typed_config!['@type']] },
-  }));
+  };
 }

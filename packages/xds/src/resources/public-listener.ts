@@ -72,7 +72,14 @@ function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): Filt
   const { Service, Leaf, Inbound } = set.snapshot;
   const last = filters.at(-1);
   if (!isHttpLike(Inbound.Protocol) || last?.typed_config?.['@type'] !== typeUrlOf(HTTP_MANAGER)) {
-    return { ...chain, transport_socket: inboundTls(set, Leaf, Inbound, false), filters: [authorizeConnections(set, Inbound), ...filters] };
+    const authorized = authorizeConnections(set, Service, Inbound, filters);
+    const filter_metadata = { ...chain.metadata?.filter_metadata, ...authorized.metadata?.filter_metadata };
+    return {
+      ...chain,
+      ...authorized,
+      metadata: { ...chain.metadata, filter_metadata },
+      transport_socket: inboundTls(set, Leaf, Inbound, false),
+    };
   }
   const manager = { max_request_headers_kb: maxHeadersKb(set.config), ...(last.typed_config as HttpManager) };
   const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Service, Inbound, manager));

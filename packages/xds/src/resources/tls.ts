@@ -9,6 +9,7 @@ type TlsParameters = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.Tls
 type CommonTls = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.CommonTlsContext'>;
 type SecretReference = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.SdsSecretConfig'>;
 type NameMatch = ProtoMessage<'envoy.type.matcher.v3.StringMatcher'>;
+type Validation = ProtoMessage<'envoy.extensions.transport_sockets.tls.v3.CertificateValidationContext'>;
 type DomainRoots = Pick<PeerTrustBundle, 'PeerName' | 'TrustDomain' | 'RootPEMs'>;
 
 /** The TLS settings of the mesh entry or of a gateway. */
@@ -86,7 +87,15 @@ export function inboundTls(set: ResourceSet, leaf: IssuedCert, inbound: InboundS
     safe_regex: { regex: admittedCallers(inbound, TrustDomain, PeerName) },
   });
   const addRoots = domains.length === 1 ? addOwnRoots : () => addTrustDomains(set, domains);
-  return downstreamTls(set, leaf, Protocol, domains.map(readsRequests ? anyMemberOf : admitted), addRoots);
+  const callers = domains.map(readsRequests ? anyMemberOf : admitted);
+  if (readsRequests || !set.discoversFilters) return downstreamTls(set, leaf, Protocol, callers, addRoots);
+  // The admitted callers are in a secret, which Envoy also applies to a listener that it cannot update. The secret repeats the roots,
+  // because Envoy validates with only one.
+  const roots = domains.length === 1 ? { trusted_ca: inlinePems(ownDomain(set).RootPEMs) } : trustDomainsOf(domains);
+  const name = set.add('secrets', `callers:${leaf.Service ?? set.snapshot.Service}:${addRoots(set).name}`, {
+    validation_context: { ...roots, ...acceptedNames(callers) },
+  });
+  return downstreamTls(set, leaf, Protocol, [], () => ({ name, sds_config: set.ads }));
 }
 
 /** Mutual TLS from these peers alone, to a mesh gateway. */
@@ -154,13 +163,18 @@ function addOwnRoots(set: ResourceSet): SecretReference {
  * domain that its intentions do not know yet.
  */
 function addTrustDomains(set: ResourceSet, domains: readonly DomainRoots[]): SecretReference {
+  const name = `domains:${domains.map(({ TrustDomain }) => TrustDomain).join()}`;
+  return { name: set.add('secrets', name, { validation_context: trustDomainsOf(domains) }), sds_config: set.ads };
+}
+
+function trustDomainsOf(domains: readonly DomainRoots[]): Validation {
   const trust_domains = domains.map(({ TrustDomain, RootPEMs }) => ({ name: TrustDomain, trust_bundle: inlinePems(RootPEMs) }));
   const type = 'envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig';
-  const validation_context = { custom_validator_config: namedConfig('envoy.tls.cert_validator.spiffe', type, { trust_domains }) };
-  return {
-    name: set.add('secrets', `domains:${trust_domains.map(({ name }) => name).join()}`, { validation_context }),
-    sds_config: set.ads,
-  };
+  return { custom_validator_config: namedConfig('envoy.tls.cert_validator.spiffe', type, { trust_domains }) };
+}
+
+function acceptedNames(names: readonly NameMatch[]): Validation {
+  return { match_typed_subject_alt_names: names.map((matcher) => ({ san_type: 'URI', matcher })) };
 }
 
 function inlinePems(pems: readonly string[]): { readonly inline_string: string } {
@@ -178,7 +192,7 @@ function mutualTls(
     tls_params: tlsParameters(settings),
     tls_certificate_sds_secret_configs: [addCertificate(set, `leaf:${leaf.Service ?? set.snapshot.Service}`, leaf)],
     combined_validation_context: {
-      default_validation_context: { match_typed_subject_alt_names: names.map((matcher) => ({ san_type: 'URI', matcher })) },
+      default_validation_context: acceptedNames(names),
       validation_context_sds_secret_config: addRoots(set),
     },
   };

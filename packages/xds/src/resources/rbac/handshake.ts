@@ -10,12 +10,17 @@ const CERTIFIABLE = /^[\w.-]{1,256}$/;
  * only when the caller sends its first byte, so a denied caller that stays silent would read all that the service sends by itself.
  */
 export function admittedCallers(inbound: InboundSnapshot, trustDomain: string, peer = ''): string {
+  return serviceIdPattern(admittedNames(inbound, peer), trustDomain);
+}
+
+/** A pattern for the names of the services of one cluster that may open a TCP connection. */
+export function admittedNames(inbound: InboundSnapshot, peer: string): string {
   const names = new Set(inbound.Intentions.map(({ SourceName }) => foldName(SourceName)));
   const compiled = compileInbound(inbound);
   const isAllowed = (name: string): boolean => compiled.decide({ name, peer }).verdict === 'allow';
   const allowsOthers = isAllowed(WILDCARD);
   const exceptions = [...names].filter((name) => CERTIFIABLE.test(name) && isAllowed(name) !== allowsOthers);
-  return serviceIdPattern(`(?i:${allowsOthers ? anyNameBut(exceptions) : exceptions.map(escapePattern).join('|')})`, trustDomain);
+  return `(?i:${allowsOthers ? anyNameBut(exceptions) : exceptions.map(escapePattern).join('|')})`;
 }
 
 export function compileInbound({ Intentions, DefaultAllow, Audit }: InboundSnapshot): CompiledIntentions {
