@@ -22,10 +22,13 @@ const FAILURES = [
   ['secret-older', '/503/upstream connect error or disconnect/reset before headers. SANs are [secret]', 503, UNAVAILABLE],
   ['secret-older', '/403/the application has its own reason', 403, 'the application has its own reason'],
 ] as const;
+const CALLS = FAILURES.flatMap((failure) =>
+  (failure[0] === 'secret-app' ? ['http', 'tcp'] : ['http']).map((listener) => [listener, ...failure] as const),
+);
 
 describe.each(PROXIES)('a client outside of the %s gateway', (kind) => {
   let mesh: TestMesh;
-  let port = 0;
+  let [port, tcpPort] = [0, 0];
   const app = createServer(({ url, socket }, response) => {
     if (url === '/reset') socket.destroy();
     else if (url !== '/silent') response.end();
@@ -39,7 +42,7 @@ describe.each(PROXIES)('a client outside of the %s gateway', (kind) => {
 
   beforeAll(async () => {
     mesh = await TestMesh.start();
-    [port = 0] = await freePorts(1);
+    [port = 0, tcpPort = 0] = await freePorts(2);
     const Permissions = [{ Action: 'deny', HTTP: { PathExact: '/denied' } }];
     const RateLimits = { InstanceLevel: { Routes: [{ PathExact: '/limited', RequestsPerSecond: 1 }] } };
     const Address = `127.0.0.1:${await mesh.listen(older)}`;
@@ -52,10 +55,11 @@ describe.each(PROXIES)('a client outside of the %s gateway', (kind) => {
       HTTP_EVERYWHERE,
       { Kind: 'service-defaults', Name: 'secret-app', Protocol: 'http', RateLimits },
       { Kind: 'service-defaults', Name: 'secret-db', Protocol: 'tcp' },
-      { Kind: 'service-intentions', Name: 'secret-app', Sources: [{ Name: 'edge', Permissions }] },
+      { Kind: 'service-intentions', Name: 'secret-app', Sources: [{ Name: '*', Permissions }] },
       { Kind: 'service-intentions', Name: 'secret-db', Sources: [{ Name: 'edge', Action: 'deny' }] },
       { Kind: 'terminating-gateway', Name: 'exit', Services: [{ Name: 'secret-linked', SNI: 'linked.test' }] },
       { Kind: 'api-gateway', Name: 'edge', Listeners: [{ Name: 'main', Port: port, Protocol: 'http' }] },
+      { Kind: 'ingress-gateway', Name: 'tcp-edge', Listeners: [{ Port: tcpPort, Services: [{ Name: 'secret-app' }] }] },
       ...SERVICES.map((Name) => ({
         Kind: 'http-route',
         Name,
@@ -67,19 +71,20 @@ describe.each(PROXIES)('a client outside of the %s gateway', (kind) => {
     const Port = await mesh.listen(createServer(({ socket }) => socket.destroy()));
     await mesh.put('/v1/agent/service/register', { Name: 'secret-linked', Address: '127.0.0.1', Port });
     await mesh.put('/v1/agent/service/register', { Kind: 'api-gateway', Name: 'edge', Address: '127.0.0.1' });
+    await mesh.put('/v1/agent/service/register', { Kind: 'ingress-gateway', Name: 'tcp-edge', Address: '127.0.0.1' });
     await Promise.all([
       mesh.service('secret-app', { app, proxy: { Config: { local_request_timeout_ms: 200 } } }),
       mesh.service('secret-db'),
       mesh.gateway('terminating-gateway', { Name: 'exit' }),
     ]);
-    await mesh.run('edge', kind);
+    await Promise.all([mesh.run('edge', kind), mesh.run('tcp-edge', kind)]);
   });
   afterAll(() => mesh.stop());
 
-  it.each(FAILURES)('learns nothing about the mesh from %s%s', async (host, path, status, text) => {
+  it.each(CALLS)('learns nothing about the mesh at its %s listener from %s%s', async (listener, host, path, status, text) => {
     const seen: string[] = [];
     const send = async (method: string, headers = {}) => {
-      const answer = await ask(port, encodeURI(path), { method, headers: { host, ...headers } });
+      const answer = await ask(listener === 'tcp' ? tcpPort : port, encodeURI(path), { method, headers: { host, ...headers } });
       seen.push(JSON.stringify(answer));
       return answer;
     };

@@ -4,7 +4,7 @@ export { CounterTable, type TableMemory } from './counters/counter-table.ts';
 export { type Counter, type Counters, OWN_COUNTERS } from './counters/counter.ts';
 export { createEdgeHandler, MISDIRECTED } from './edge/handler.ts';
 export { getHeader, type HeaderLimit, type HeaderList, MAX_HEADER_BYTES, removeHeader, setHeader } from './http/headers.ts';
-export { DISCARD, failureReply, type LocalReply, replyLocally, stack } from './http/local-reply.ts';
+export { DISCARD, failureReply, type LocalReply, mayRelayOutside, replyLocally, stack } from './http/local-reply.ts';
 export { ORIGINAL_PATH } from './http/read-request.ts';
 export { compileVariable, grpcStatusOf, truncated, type Variable, type VariableContext, type VariableSource } from './http/variables.ts';
 export { createHttp1Pool } from './http1/pool.ts';

@@ -6,6 +6,7 @@ import {
   type AuthenticatedPeer,
   type ByteEnd,
   type Caller,
+  mayRelayOutside,
   REFUSAL,
   type Refusal,
   relay,
@@ -34,7 +35,7 @@ export interface InboundRequest {
 }
 
 export function callerOf(socket: Socket, peer: AuthenticatedPeer | undefined): Caller {
-  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, socket };
+  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, isExternal: mayRelayOutside(socket), socket };
 }
 
 /**

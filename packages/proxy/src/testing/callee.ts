@@ -135,7 +135,7 @@ export class Callee {
 
   /** Sends a request on a connection of its own, by default as `web`. */
   async call(path: string, options: CallOptions = {}): Promise<Answer> {
-    return send(await this.connect(options.from), path, options);
+    return send(await this.connect(options.from, { ALPNProtocols: ['http/1.1'] }), path, options);
   }
 
   /** Sends a request, and resolves when the head of its response has arrived. */

@@ -47,8 +47,8 @@ export interface Caller {
    */
   readonly peer: AuthenticatedPeer | undefined;
   /**
-   * Whether the caller is a gateway's client from outside the mesh. Local replies then hide a reason that may name services, addresses
-   * or rules. Default: false.
+   * Whether the caller is, or may relay for, a client outside the mesh. Local replies then hide a reason that may name services,
+   * addresses or rules. Default: false.
    */
   readonly isExternal?: boolean;
   /** The accepted connection, from which format variables read the local address and the TLS session. A call through the SDK has none. */

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { ACCESS_DENIED, PUBLIC_REASON_HEADER, publicReasonOf, UNAVAILABLE_REASON } from '@lictor/mesh/internal';
 import type { BodySink, HttpFailure, HttpHandler, HttpLayer, HttpRequest, ResponseSink } from './exchange.ts';
 import { getHeader, type HeaderList } from './headers.ts';
@@ -38,7 +39,7 @@ export function replyLocally(
   const publicReason = status >= 500 ? UNAVAILABLE_REASON : publicReasonOf(reason);
   const text = isExternal ? (publicReason ?? reason) : reason;
   // A caller in the mesh may be a gateway, which must not pass the reason on.
-  const marks = peer === undefined || publicReason === undefined ? [] : [PUBLIC_REASON_HEADER, publicReason];
+  const marks = isExternal || peer === undefined || publicReason === undefined ? [] : [PUBLIC_REASON_HEADER, publicReason];
   if (getHeader(request.headers, 'content-type')?.startsWith('application/grpc') === true) {
     const outcome = ['grpc-status', String(GRPC_STATUSES[status] ?? GRPC_UNAVAILABLE), 'grpc-message', encodeURI(text.toWellFormed())];
     response.head(200, ['content-type', 'application/grpc', ...outcome, ...headers, ...marks], false);
@@ -53,6 +54,14 @@ export function replyLocally(
     response.end();
   }
   return DISCARD;
+}
+
+/**
+ * Whether a caller in the mesh has negotiated no protocol in its TLS handshake. It may then be a gateway's TCP listener, which passes
+ * responses to outside clients without reading them.
+ */
+export function mayRelayOutside(socket: Socket): boolean {
+  return 'alpnProtocol' in socket && !socket.alpnProtocol;
 }
 
 /** Returns the local reply for a request that failed before its response began. */

@@ -57,7 +57,8 @@ export class Acceptor {
 
   #chooseProtocol(offer: readonly string[]): string | undefined {
     if (offer.includes(ADMISSION_PROTOCOL) && !this.#decidesByRequest) return ADMISSION_PROTOCOL;
-    return this.#isHttp2 && offer.includes('h2') ? 'h2' : undefined;
+    const own = this.#isHttp2 ? 'h2' : 'http/1.1';
+    return this.#protocol !== 'tcp' && offer.includes(own) ? own : undefined;
   }
 
   #onConnection(socket: Socket): void {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type AuthenticatedPeer, type Caller, qualifiedNameOf } from '@lictor/traffic/internal';
+import { type AuthenticatedPeer, type Caller, mayRelayOutside, qualifiedNameOf } from '@lictor/traffic/internal';
 import { MeshError } from '../mesh-error.ts';
 
 /** The identity of a caller, from its verified certificate. */
@@ -26,7 +26,13 @@ const VERIFIED = Symbol('lictor.caller');
 
 export function attachCaller(socket: Socket, peer: AuthenticatedPeer): void {
   const identity = identityOf(peer);
-  const verified: VerifiedCaller = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, peer, identity };
+  const verified: VerifiedCaller = {
+    host: socket.remoteAddress ?? '',
+    port: socket.remotePort ?? 0,
+    peer,
+    isExternal: mayRelayOutside(socket),
+    identity,
+  };
   Object.assign(socket, { [VERIFIED]: verified, caller: identity });
 }
 

@@ -26,6 +26,18 @@ describe.each([
     expect(await (await send('/admin/../public/a?b=1')).body.text()).toBe('web /public/a?b=1');
   });
 
+  it("names the denying rule only to a caller that has negotiated HTTP, which a gateway's TCP listener does not", async () => {
+    const { web, api, serve, intend } = await startPrograms(protocol);
+    await serve(api[create]((_, response) => response.end()));
+    await intend(onlyPaths('/public'));
+    await expect.poll(() => get(web, '/admin')).toMatch(/^403 RBAC: access denied: /);
+    const socket = await web.connect('api');
+    onTestFinished(() => void socket.destroy());
+    if (protocol === 'http') socket.write('GET /admin HTTP/1.0\r\nhost: api\r\n\r\n');
+    const response = protocol === 'http' ? socket : connectHttp2(API, { createConnection: () => socket }).request({ ':path': '/admin' });
+    expect(await text(response)).toMatch(/RBAC: access denied\n$/);
+  });
+
   it('shows the handler the headers as the rules have left them', async () => {
     const { web, api, serve } = await startPrograms(protocol);
     await serve(api[create]((request, response) => response.end(JSON.stringify([request.headers, request.rawHeaders]))));
