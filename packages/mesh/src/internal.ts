@@ -13,6 +13,7 @@ export { type AclLevel, formatRule, hasNames, type PolicyRule } from './acl/rule
 export * from './acl/templates.ts';
 export { TokenCache, type TokenCacheDeps } from './acl/token-cache.ts';
 export * from './addresses/translate.ts';
+export { listenHosts } from './addresses/listen-hosts.ts';
 export { canonicalisePath, type CanonicalPath, spellRulePath } from './canonical-request/canonical-path.ts';
 export { canonicaliseRequest, type CanonicalRequest } from './canonical-request/canonical-request.ts';
 export { catalogProxyOf, representedBy } from './catalog-proxy.ts';

@@ -109,7 +109,7 @@ export function* buildSnapshot(
       ...(role.kind === 'gateway' && {
         Gateway: yield* reuseUnchanged(last?.Gateway, {
           ...role.snapshot,
-          Addresses: gatewayAddresses({ ...own, Proxy: role.Proxy }),
+          Addresses: gatewayAddresses({ ...own, Proxy: role.Proxy }, reads.isEnvoy === true ? config.advertiseAddress : undefined),
           Problems: omissions?.problems ?? [],
         }),
       }),

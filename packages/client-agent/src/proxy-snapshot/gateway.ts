@@ -1,4 +1,4 @@
-import { OpaqueConfig } from '@lictor/mesh/internal';
+import { listenHosts, OpaqueConfig } from '@lictor/mesh/internal';
 import type { EdgeKind, GatewayAddress, GatewaySnapshot, IssuedCert, NodeService } from '@lictor/protocol/internal';
 import { readExposedServers, readPassthroughs } from './mesh-gateway.ts';
 import { readPeeringPart } from './peering-gateway.ts';
@@ -57,13 +57,13 @@ function readMeshGateway(gateway: NodeService, reads: SnapshotReads): ReadResult
 }
 
 /** Where a gateway listens, ordered by name. Of several names for one address, the first stays. */
-export function gatewayAddresses({ Address, Port, TaggedAddresses, Proxy }: NodeService): readonly GatewayAddress[] {
+export function gatewayAddresses({ Address, Port, TaggedAddresses, Proxy }: NodeService, nodeAddress?: string): readonly GatewayAddress[] {
   const config = new OpaqueConfig(Proxy.Config, () => undefined);
   const isSet = (key: string): boolean => BIND_KEY_PREFIXES.some((prefix) => config.flag(`${prefix}_${key}`));
   const tagged = Object.entries(isSet('bind_tagged_addresses') ? (TaggedAddresses ?? {}) : {});
   const named = BIND_KEY_PREFIXES.flatMap((prefix) => config.namedBlocks(`${prefix}_bind_addresses`));
   return [
-    ...(isSet('no_default_bind') ? [] : [addressOf('default', Address, Port)]),
+    ...(isSet('no_default_bind') ? [] : listenHosts(Address, nodeAddress).map((host) => addressOf('default', host, Port))),
     ...tagged.map(([name, each]) => addressOf(name, each.Address, each.Port)),
     ...named.map(([name, block]) => addressOf(name, block.text('address'), block.count('port'))),
   ]

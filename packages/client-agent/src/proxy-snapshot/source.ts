@@ -131,9 +131,16 @@ function* buildFromCatalog(nodeName: string, serviceId: string, reads: SnapshotR
     const answer = readyOrThrow(reads.read('Catalog.NodeServices', { node: nodeName, serviceId }, { token: reads.token }));
     return mapReady(answer, (services) => {
       const { node, proxy } = catalogProxyOf(services, serviceId);
-      // The agent's own values of these two settings apply only to its own node and services.
-      const configOfNode = (): RuntimeConfig => ({ ...reads.config, locality: node.Locality, enableCentralServiceConfig: true });
-      return { proxy, config: nodeConfigs.get([reads.config, JSON.stringify(node.Locality)], configOfNode) };
+      // The node's address matters only to a proxy without its own, so all others can share their settings.
+      const advertiseAddress = proxy.Address === '' ? node.Address : reads.config.advertiseAddress;
+      // The agent's own values of these settings apply only to its own node and services.
+      const configOfNode = (): RuntimeConfig => ({
+        ...reads.config,
+        advertiseAddress,
+        locality: node.Locality,
+        enableCentralServiceConfig: true,
+      });
+      return { proxy, config: nodeConfigs.get([reads.config, advertiseAddress, JSON.stringify(node.Locality)], configOfNode) };
     });
   });
   return found.state === 'pending' ? PENDING : yield* buildSnapshot(found.value.proxy, [], { ...reads, config: found.value.config });

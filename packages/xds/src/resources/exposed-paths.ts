@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { DEFAULT_CONNECT_TIMEOUT_MS, type ExposedPath, exposedPathsOf, usesHttp2 } from '@lictor/mesh/internal';
 import { type FilterChain, protoDuration, socketAddress } from '../proto/index.ts';
 import { addFixedCluster, protocolOptions } from './clusters.ts';
-import { addListener, forAllHosts, httpManager } from './listeners.ts';
+import { addInboundListeners, forAllHosts, httpManager } from './listeners.ts';
 import type { ResourceSet } from './resource-set.ts';
 
 export const EXPOSED_CLUSTER = 'exposed_cluster_';
@@ -26,16 +26,10 @@ function addExposedPath(
   });
   const label = Path.replaceAll(/[^a-z0-9]/gi, '');
   const route_config = forAllHosts(stat_prefix, [{ match: { path: Path }, route: { cluster } }]);
-  addListener(
-    set,
-    `exposed_path_${label}`,
-    socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), ListenerPort),
-    {
-      traffic_direction: 'INBOUND',
-      // An upgraded connection could carry requests for other paths.
-      filter_chains: [{ filter_chain_match, filters: [httpManager(set, protocol, { stat_prefix, route_config, upgrade_configs: [] })] }],
-    },
-  );
+  addInboundListeners(set, `exposed_path_${label}`, ListenerPort, {
+    // An upgraded connection could carry requests for other paths.
+    filter_chains: [{ filter_chain_match, filters: [httpManager(set, protocol, { stat_prefix, route_config, upgrade_configs: [] })] }],
+  });
 }
 
 function fromAgent(address = '127.0.0.1'): FilterChain['filter_chain_match'] {

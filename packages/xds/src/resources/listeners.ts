@@ -1,5 +1,5 @@
 import { joinHostPort } from '@lictor/base';
-import type { OpaqueConfig } from '@lictor/mesh/internal';
+import { listenHosts, type OpaqueConfig } from '@lictor/mesh/internal';
 import {
   type EnvoyAddress,
   HTTP_MANAGER,
@@ -9,6 +9,7 @@ import {
   namedConfig,
   type Resource,
   type Route,
+  socketAddress,
 } from '../proto/index.ts';
 import { accessLogs, listenerLogs } from './access-logs.ts';
 import { readEscapeHatch } from './escape-hatches.ts';
@@ -29,6 +30,15 @@ export function addListener(set: ResourceSet, label: string, address: EnvoyAddre
   const { pipe, socket_address: socket } = address;
   const place = pipe?.path ?? joinHostPort(socket?.address ?? '', socket?.port_value ?? 0);
   set.add('listeners', `${label}:${place}`, { address, access_log: listenerLogs(set), ...fields });
+}
+
+/** Adds a listener at each host at which a sidecar accepts calls. */
+export function addInboundListeners(set: ResourceSet, label: string, port: number, fields: Listener): void {
+  for (const host of inboundHosts(set)) addListener(set, label, socketAddress(host, port), { traffic_direction: 'INBOUND', ...fields });
+}
+
+export function inboundHosts({ config, registration, snapshot }: ResourceSet): readonly string[] {
+  return listenHosts(config.text('bind_address') ?? registration.Address, snapshot.Sidecar?.AgentAddress);
 }
 
 export function connectionBalance(setting: string | undefined): Listener['connection_balance_config'] {

@@ -13,7 +13,7 @@ import {
 import { addFixedCluster, protocolOptions } from './clusters.ts';
 import { mustReadEscapeHatch, readEscapeHatch } from './escape-hatches.ts';
 import { authorizeConnections, authorizeRequests, inboundChain, lockedOutCallers } from './inbound.ts';
-import { addListener, connectionBalance, maxHeadersKb, tcpProxy } from './listeners.ts';
+import { addInboundListeners, connectionBalance, maxHeadersKb, tcpProxy } from './listeners.ts';
 import { maybeDuration, type ResourceSet } from './resource-set.ts';
 import { inboundTls } from './tls.ts';
 import { ORIGINAL_DESTINATION } from './transparent/original-destination.ts';
@@ -37,8 +37,7 @@ export function addPublicListener(set: ResourceSet): void {
   };
   const { Service: service, Leaf: leaf, Inbound: inbound } = snapshot;
   const secured = inboundChain(set, { service, leaf, inbound, statPrefix: PUBLIC_LISTENER, cluster, action });
-  addListener(set, PUBLIC_LISTENER, socketAddress(config.text('bind_address') ?? (registration.Address || '0.0.0.0'), port), {
-    traffic_direction: 'INBOUND',
+  addInboundListeners(set, PUBLIC_LISTENER, port, {
     connection_balance_config: connectionBalance(config.text('balance_inbound_connections')),
     ...publicChains(set, secured, cluster, port),
   });

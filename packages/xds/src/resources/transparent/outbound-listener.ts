@@ -9,7 +9,7 @@ import {
 } from '@lictor/mesh/internal';
 import type { StrictService } from '@lictor/protocol/internal';
 import { HTTP_OPTIONS, type NetworkFilter, socketAddress, typed } from '../../proto/index.ts';
-import { addListener, forAllHosts, httpManager, tcpProxy } from '../listeners.ts';
+import { addListener, forAllHosts, httpManager, inboundHosts, tcpProxy } from '../listeners.ts';
 import { upstreamFilter } from '../outbound.ts';
 import type { ResourceSet } from '../resource-set.ts';
 import { outboundTls } from '../tls.ts';
@@ -20,7 +20,7 @@ import { addPassthroughCluster, ORIGINAL_DESTINATION } from './original-destinat
 
 /** Adds the listener to which the firewall redirects all connections of a transparent proxy's application. */
 export function* addOutboundListener(set: ResourceSet): Steps {
-  const { Proxy, Address } = set.registration;
+  const { Proxy } = set.registration;
   if (Proxy.Mode !== 'transparent') return;
   const chains = new NamedChains();
   const destinations = envoyDestinations(set);
@@ -46,7 +46,7 @@ export function* addOutboundListener(set: ResourceSet): Steps {
   addListener(set, 'outbound_listener', socketAddress('127.0.0.1', port), {
     traffic_direction: 'OUTBOUND',
     // On a host without IPv6 this address would fail the whole listener.
-    additional_addresses: isIPv6(set.config.text('bind_address') ?? Address) ? [{ address: socketAddress('::1', port) }] : undefined,
+    additional_addresses: inboundHosts(set).some((host) => isIPv6(host)) ? [{ address: socketAddress('::1', port) }] : undefined,
     listener_filters: [ORIGINAL_DESTINATION, ...destinationInspectors(destinations)],
     listener_filters_timeout: '2s',
     continue_on_listener_filters_timeout: true,
