@@ -92,7 +92,7 @@ export { escapeFormat, type FormatVariable, PROXY_SECRET, parseFormat } from './
 export { NS_PER_MS, OpaqueConfig, type Warn } from './proxy-settings/opaque-config.ts';
 export * from './proxy-settings/upstream.ts';
 export { regexSize } from './regex-size.ts';
-export { compileRegex, MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE, quoteRegex, type Regex } from './regex.ts';
+export { compileRegex, findRegexSyntaxError, MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE, quoteRegex, type Regex } from './regex.ts';
 export { checkTargets, type CheckType, checkType, isEmptyCheck, isValidCheckStatus, validateCheck } from './service/check.ts';
 export * from './service/interception.ts';
 export { validateNodeMeta, validateServiceMeta, validateWeights } from './service/metadata.ts';

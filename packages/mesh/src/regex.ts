@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { messageOf } from '@lictor/base';
 import { regexSize } from './regex-size.ts';
 
 /** The longest allowed pattern. RE2 matches in linear time, but its program grows with the pattern. */
@@ -39,6 +40,20 @@ export function compileRegex(pattern: string): Regex {
       return Array.from({ length: matcher.groupCount() + 1 }, (_, group) => matcher.group(group) ?? '');
     },
   };
+}
+
+/** Returns why RE2 cannot parse a pattern. One that is too large to compile here is not checked, because Envoy has higher limits. */
+export function findRegexSyntaxError(pattern: string): string | undefined {
+  try {
+    if (fitsRegexLimits(pattern)) compileRegex(pattern);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+export function fitsRegexLimits(pattern: string): boolean {
+  return pattern.length <= MAX_PATTERN_LENGTH && regexSize(pattern) <= MAX_PATTERN_SIZE;
 }
 
 /** Escapes a text so that it matches itself, like Go's `regexp.QuoteMeta`. */

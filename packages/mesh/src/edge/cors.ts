@@ -1,6 +1,6 @@
 import type { EdgeFilters, EdgeRule, HeaderModifiers, RouteMatch, RouteValueMatch } from '@lictor/protocol/internal';
 import { CORS_ORIGIN, type CorsFilter } from '../config-entry/kinds/http-route.ts';
-import { quoteRegex } from '../regex.ts';
+import { fitsRegexLimits, quoteRegex } from '../regex.ts';
 import { headerFilters } from './filters.ts';
 import { SCHEME_PORTS } from './hosts.ts';
 import { preflightMatches, REQUESTED_HEADERS, REQUESTED_METHOD } from './preflight.ts';
@@ -20,7 +20,7 @@ export function withCors(rule: EdgeRule, cors: CorsFilter | undefined): readonly
   const plain = withResponseHeaders({ ...rule, Match: served }, VARIES);
   if (cors.AllowOrigins.length === 0) return [...refusals, plain];
 
-  const allowed = { Name: 'origin', Regex: `(?i)${cors.AllowOrigins.map(originRegexOf).join('|')}` };
+  const allowed = originMatches(cors.AllowOrigins);
   const granted = {
     'access-control-allow-origin': '%REQ(origin)%',
     ...(cors.AllowCredentials && { 'access-control-allow-credentials': 'true' }),
@@ -33,9 +33,13 @@ export function withCors(rule: EdgeRule, cors: CorsFilter | undefined): readonly
   };
   const vary = ['origin', REQUESTED_METHOD, REQUESTED_HEADERS].join();
   return [
-    ...preflightRules([...certain, ...possible], allowed, { Set: { ...granted, ...permitted, vary } }),
+    ...allowed.flatMap((origin) => preflightRules([...certain, ...possible], origin, { Set: { ...granted, ...permitted, vary } })),
     ...refusals,
-    { ...withResponseHeaders(rule, { ...VARIES, Set: granted }), Match: withHeader(served, allowed), GrantsOrigin: true },
+    ...allowed.map((origin) => ({
+      ...withResponseHeaders(rule, { ...VARIES, Set: granted }),
+      Match: withHeader(served, origin),
+      GrantsOrigin: true,
+    })),
     plain,
   ];
 }
@@ -53,6 +57,14 @@ function listHeader(name: string, items: readonly string[], asked?: string): Rec
   if (items.length === 0) return {};
   const wildcard = asked === undefined ? '*' : `%REQ(${asked})%`;
   return { [name]: items.includes('*') ? wildcard : items.join(', ') };
+}
+
+/** Returns one match for all origins, or several if its expression would be too long for the built-in proxy. */
+function originMatches(origins: readonly string[]): readonly RouteValueMatch[] {
+  const Regex = `(?i)${origins.map(originRegexOf).join('|')}`;
+  if (fitsRegexLimits(Regex)) return [{ Name: 'origin', Regex }];
+  const half = Math.ceil(origins.length / 2);
+  return [origins.slice(0, half), origins.slice(half)].flatMap(originMatches);
 }
 
 function originRegexOf(origin: string): string {

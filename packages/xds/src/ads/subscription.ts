@@ -1,11 +1,10 @@
 import { LictorError } from '@lictor/protocol/internal';
-import type { ResourceKind } from '../proto/index.ts';
+import { MAX_NAME_LENGTH, type ResourceKind } from '../proto/envoy.ts';
 import { combinedVersion } from './encoder.ts';
 import type { Accepted, AdsRequest, AdsResponse, AdsVariant, EncodedResource, Rejection, ResourcesByName } from './types.ts';
 
 const WILDCARD_NAME = '*';
 const MAX_NAMES = 10_000;
-const MAX_NAME_LENGTH = 1_024;
 /** The approximate memory that a string and its entry in a set need besides the characters. */
 const BYTES_PER_TEXT = 64;
 /** The version of a resource that the proxy may have in any version, or not at all. */

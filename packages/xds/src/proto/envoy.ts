@@ -20,6 +20,9 @@ export type Resources = { readonly [Kind in Exclude<ResourceKind, 'filters'>]: r
   readonly warnings: readonly string[];
 };
 
+/** The longest name of a resource that a stream accepts from its proxy. */
+export const MAX_NAME_LENGTH = 1_024;
+
 export const HTTP_MANAGER = 'envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager';
 export const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 

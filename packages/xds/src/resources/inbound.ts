@@ -18,7 +18,7 @@ import { admittedNames } from './rbac/handshake.ts';
 import { JOIN_FILTER, joinHeaderLines } from './rbac/headers.ts';
 import type { RbacScope } from './rbac/origins.ts';
 import { rbacRules } from './rbac/rules.ts';
-import { maybeDuration, type ResourceSet } from './resource-set.ts';
+import { maybeDuration, protoCount, type ResourceSet } from './resource-set.ts';
 import { fractionOf, type RouteAction, routeMatch } from './routes.ts';
 import { inboundTls } from './tls.ts';
 
@@ -164,7 +164,11 @@ function bucketOf({ RequestsPerSecond, RequestsMaxBurst }: Omit<RateLimits['Inst
   return typed('envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit', {
     stat_prefix: 'inbound',
     ...(RequestsPerSecond > 0 && {
-      token_bucket: { max_tokens: RequestsMaxBurst || RequestsPerSecond, tokens_per_fill: RequestsPerSecond, fill_interval: '1s' },
+      token_bucket: {
+        max_tokens: protoCount(RequestsMaxBurst || RequestsPerSecond),
+        tokens_per_fill: protoCount(RequestsPerSecond),
+        fill_interval: '1s',
+      },
       filter_enabled: always,
       filter_enforced: always,
     }),

@@ -1,6 +1,8 @@
+import { hash } from 'node:crypto';
 import { type Mesh, meshSchema, OpaqueConfig, type Warn } from '@lictor/mesh/internal';
 import { decode, type MeshEndpoint, type ProxySnapshot, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type Cluster, protoDuration, type ProtoMessage, type Resource, type ResourceKind, type Resources } from '../proto/index.ts';
+import { MAX_NAME_LENGTH } from '../proto/envoy.ts';
 import { ClusterNames } from './cluster-names.ts';
 
 export type Instance = Pick<MeshEndpoint, 'Host' | 'Port' | 'Weight'>;
@@ -81,7 +83,8 @@ export class ResourceSet {
   };
 
   /** Returns the name. Of two resources with one name the first stays, as when two upstreams lead to the same target. */
-  add<Kind extends ResourceKind>(kind: Kind, name: string, fields: NoInfer<Resource<Kind>>): string {
+  add<Kind extends ResourceKind>(kind: Kind, fullName: string, fields: NoInfer<Resource<Kind>>): string {
+    const name = limitedName(fullName);
     if (this.#byKind[kind].has(name)) return name;
     this.addedNames?.push(kind, name);
     const key = kind === 'endpoints' ? 'cluster_name' : 'name';
@@ -108,4 +111,14 @@ export class ResourceSet {
 /** Undefined leaves Envoy's default in place. A negative time becomes zero, which turns a timeout off. */
 export function maybeDuration(ms: number | undefined): `${number}s` | undefined {
   return ms === undefined ? undefined : protoDuration(Math.max(0, ms));
+}
+
+/** Config entries can have any whole number where Envoy has 32 bits without a sign. */
+export function protoCount(count: number): number {
+  return Math.min(Math.max(0, count), 2 ** 32 - 1);
+}
+
+/** Shortens a name that would end the stream when Envoy asks for it. */
+function limitedName(name: string): string {
+  return name.length <= MAX_NAME_LENGTH ? name : `${name.slice(0, MAX_NAME_LENGTH / 2).toWellFormed()}~${hash('sha256', name)}`;
 }

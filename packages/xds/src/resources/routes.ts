@@ -1,4 +1,4 @@
-import { escapeFormat, NS_PER_MS, routeRedirectOf, type Warn } from '@lictor/mesh/internal';
+import { escapeFormat, NS_PER_MS, routeRedirectOf, spellRoutePath, type Warn } from '@lictor/mesh/internal';
 import {
   type ChainDestination,
   type ChainLoadBalancer,
@@ -10,15 +10,17 @@ import {
   type ServiceRoute,
 } from '@lictor/protocol/internal';
 import type { ProtoMessage, Route } from '../proto/index.ts';
-import { maybeDuration } from './resource-set.ts';
+import { maybeDuration, protoCount } from './resource-set.ts';
 import type { EnvoyUpstream } from './upstream.ts';
 
 export type RouteAction = NonNullable<Route['route']>;
 type HeaderEdits = Pick<Route, `${'request' | 'response'}_headers_to_${'add' | 'remove'}`>;
 
-/** Envoy refuses all routes when one of them changes such a header, or sets a value that is longer or has a line break. */
-const FIXED_HEADER = /^(:|host$|$)|[\0\r\n]/i;
+/** Envoy refuses all routes when one of them changes such a header. */
+const FIXED_HEADER = /^(:|host$|$)/i;
 const MAX_VALUE_BYTES = 16_384;
+/** A split can exceed 100% when another is negative. With this limit the weights of 10,000 splits still fit into 32 bits. */
+const MAX_WEIGHT = 4000;
 
 const REDIRECT_CODES = {
   301: 'MOVED_PERMANENTLY',
@@ -103,7 +105,7 @@ function actionOf(upstream: EnvoyUpstream, nodeName: string): RouteAction {
   if (node.Type !== 'splitter') return { cluster: upstream.addCluster(nodeName), ...common };
   const clusters = node.Splits.map(({ Definition, Weight = 0, NextNode }) => ({
     name: upstream.addCluster(NextNode),
-    weight: Math.round(Weight * 100),
+    weight: Math.round(Math.min(Weight, MAX_WEIGHT) * 100),
     ...headerEdits(Definition, upstream.warn),
   }));
   return { weighted_clusters: { clusters }, ...common };
@@ -116,7 +118,7 @@ export function mirrorPolicies(mirror: EnvoyUpstream | undefined, percent: numbe
 export function routeMatch(match: RouteMatch = {}): NonNullable<Route['match']> {
   const { PathExact, PathPrefix, PathRegex, CaseInsensitive, Header = [], QueryParam, Methods = [] } = match;
   const headers: readonly RouteValueMatch[] = Methods.length === 0 ? Header : [...Header, { Name: ':method', Regex: Methods.join('|') }];
-  const path = PathExact ? { path: PathExact } : { prefix: PathPrefix || '/' };
+  const path = PathExact ? { path: spellRoutePath(PathExact) } : { prefix: spellRoutePath(PathPrefix || '/') };
   return {
     ...(PathRegex ? { safe_regex: { regex: PathRegex } } : path),
     case_sensitive: CaseInsensitive === true ? false : undefined,
@@ -146,19 +148,24 @@ export function retryPolicy(destination: NonNullable<ServiceRoute['Destination']
   if (RetryOnConnectFailure === true) conditions.add('connect-failure');
   if (RetryOnStatusCodes.length > 0) conditions.add('retriable-status-codes');
   if (conditions.size === 0 && NumRetries === undefined) return undefined;
-  return { retry_on: [...conditions].join(), num_retries: NumRetries, retriable_status_codes: RetryOnStatusCodes };
+  return {
+    retry_on: [...conditions].join(),
+    num_retries: NumRetries && protoCount(NumRetries),
+    retriable_status_codes: RetryOnStatusCodes.map(protoCount),
+  };
 }
 
 /** The fields with which a route, a weighted cluster or a virtual host changes headers. */
 export function headerEdits({ RequestHeaders, ResponseHeaders }: ChainDestination, warn: Warn): HeaderEdits {
   const mayChange = (name: string): boolean => {
-    if (FIXED_HEADER.test(name)) warn(`the header ${name} cannot be changed`);
-    return !FIXED_HEADER.test(name);
+    const isUsable = fitsHeader(name) && !FIXED_HEADER.test(name);
+    if (!isUsable) warn(`the header ${name} cannot be changed`);
+    return isUsable;
   };
   const options = (values: HeaderModifiers['Set'], append_action: 'OVERWRITE_IF_EXISTS_OR_ADD' | 'APPEND_IF_EXISTS_OR_ADD') =>
     Object.entries(values ?? {}).flatMap(([key, written]) => {
       const value = escapeFormat(written);
-      const isUsable = !/[\0\r\n]/.test(value) && Buffer.byteLength(value) <= MAX_VALUE_BYTES;
+      const isUsable = fitsHeader(value);
       if (!isUsable) warn(`the header ${key} is not set, because its value has a line break or more than ${MAX_VALUE_BYTES} bytes`);
       return isUsable && mayChange(key) ? { header: { key, value }, append_action } : [];
     });
@@ -176,8 +183,14 @@ export function headerEdits({ RequestHeaders, ResponseHeaders }: ChainDestinatio
   };
 }
 
+/** Whether Envoy accepts a text as the name or value of a header. */
+export function fitsHeader(text: string): boolean {
+  return !/[\0\r\n]/.test(text) && Buffer.byteLength(text) <= MAX_VALUE_BYTES;
+}
+
 export function hashPolicies(balancer: ChainLoadBalancer | undefined): RouteAction['hash_policy'] {
-  return balancer?.HashPolicies?.map(({ Field, FieldValue: name, CookieConfig: cookie, SourceIP, Terminal: terminal }) => {
+  const usable = balancer?.HashPolicies?.filter(({ SourceIP, FieldValue }) => SourceIP || (FieldValue && fitsHeader(FieldValue)));
+  return usable?.map(({ Field, FieldValue: name, CookieConfig: cookie, SourceIP, Terminal: terminal }) => {
     if (SourceIP === true) return { connection_properties: { source_ip: true }, terminal };
     if (Field === 'header') return { header: { header_name: name }, terminal };
     if (Field === 'query_parameter') return { query_parameter: { name }, terminal };

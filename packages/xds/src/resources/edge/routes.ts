@@ -8,6 +8,7 @@ import type { ResourceSet } from '../resource-set.ts';
 import { chainRoutes, directResponse, fractionOf, headerEdits, mirrorPolicies, redirectRoutes, type RouteAction } from '../routes.ts';
 import { EnvoyUpstream } from '../upstream.ts';
 import { grantingOrigin } from './response-filter.ts';
+import { withUsableRoutes } from './usable-routes.ts';
 
 const REFUSE_HIDDEN_DOTS = directResponse({ PathRegex: `(?i).*${HIDDEN_DOT_SEGMENT.source}.*` }, 400);
 /** The status 421 makes a client that has reused another host's connection open a new one (RFC 9110 section 15.5.20). */
@@ -53,7 +54,7 @@ function actionRoutes(set: ResourceSet, { Match, Backends, Redirect, Preflight }
 }
 
 function backendRoutes(set: ResourceSet, match: RouteMatch, { Service, Filters, Mirrors = [] }: EdgeBackend): readonly Route[] {
-  const upstream = findBackend(set, Service, (chain) => chainBehind(match, Filters, chain));
+  const upstream = findBackend(set, Service, (chain) => chainBehind(match, Filters, withUsableRoutes(chain, set.warn)));
   if (upstream === undefined) return [directResponse(match, 503)];
   const mirrors = Mirrors.flatMap((mirror) => mirrorPolicies(findBackend(set, mirror.Service), mirror.Percent));
   const mirrored = (action: RouteAction): RouteAction =>
