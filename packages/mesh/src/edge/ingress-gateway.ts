@@ -27,6 +27,10 @@ type Listener = IngressGateway['Listeners'][number];
 type Service = Listener['Services'][number];
 type Link = Pick<GatewayService, 'Service' | 'Port' | 'FromWildcard'>;
 
+/** A certificate can have 128 names including its SPIFFE ID, and its signing request 16 KiB. With more, the gateway would get none. */
+const MAX_DNS_NAMES = 127;
+const MAX_DNS_NAMES_LENGTH = 15_500;
+
 /** @param links The services to expose, with wildcards expanded */
 export function ingressGatewayConfig(entry: ConfigEntry, links: readonly Link[], place: IngressPlace): EdgeConfig {
   const gateway = decodeIngressGateway(entry);
@@ -52,7 +56,9 @@ export function ingressDnsNames(
   const domains = [main, altDomain].map((domain) => domain.toLowerCase().replace(/\.$/, '')).filter((domain) => domain !== '');
   const defaults = domains.flatMap((domain) => [`*.ingress.${domain}`, `*.ingress.${datacenter}.${domain}`]);
   const hosts = hostsOfLeaf(gateway).filter((host) => !mayNameServer(host, domains));
-  return [...new Set([...defaults, ...hosts.sort()])].filter(isServerName);
+  const names = [...new Set([...defaults, ...hosts])].filter(isServerName).slice(0, MAX_DNS_NAMES);
+  while (names.join().length > MAX_DNS_NAMES_LENGTH) names.pop();
+  return [...names.filter((name) => defaults.includes(name)), ...names.filter((name) => !defaults.includes(name)).sort()];
 }
 
 /**

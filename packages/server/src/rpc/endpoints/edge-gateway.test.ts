@@ -95,4 +95,14 @@ describe('the configuration of an edge gateway', () => {
     await expect(sign('web', DnsNames)).rejects.toThrow('not allowed');
     for (const name of [...ofServers, 'other.test']) await expect(sign('edge', [name])).rejects.toThrow(`not allowed: ${name}`);
   });
+
+  it.each([1, 40])('has no more DNS names than fit into a certificate, with hosts of %i labels', async (labels) => {
+    const Hosts = Array.from({ length: 130 }, (_, at) => `host-${at}${'.test'.repeat(labels)}`);
+    const Listeners = [{ Port: 443, Protocol: 'http', Services: [{ Name: 'a', Hosts }] }];
+    await write({ Kind: 'ingress-gateway', Name: 'edge', Listeners, TLS: { Enabled: true } });
+    const { DnsNames, Problems } = await resolve('ingress-gateway', OWN);
+    await sign('edge', DnsNames);
+    expect(DnsNames).toEqual(expect.arrayContaining(Hosts.slice(0, 60)));
+    expect(Problems.at(-1)).toContain(Hosts.at(-1));
+  });
 });
