@@ -332,3 +332,9 @@ describe('compiled filters agree with the reference implementation', () => {
     expect(matched).toBeLessThan(18_000);
   });
 });
+
+it('limits the repetitions of all regular expressions in a filter together', () => {
+  const anyOf = (count: number, pattern: string): string => Array<string>(count).fill(`not Node matches "${pattern}"`).join(' or ');
+  expect(problem(anyOf(5, 'a{999}'))).toContain('regular expressions are too large together');
+  expect(compileFilter(anyOf(100, '^web-[0-9a-f]{32}$'), types.nodeFilterType)({ Node: 'db' })).toBe(true);
+});

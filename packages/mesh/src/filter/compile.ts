@@ -1,5 +1,6 @@
 import { messageOf } from '@lictor/base';
-import { compileRegex } from '../regex.ts';
+import { compileRegex, MAX_PATTERN_SIZE } from '../regex.ts';
+import { regexSize } from '../regex-size.ts';
 import { coerce, ZERO_VALUES } from './coerce.ts';
 import type { FieldType, FilterType } from './field-type.ts';
 import { FilterError } from './filter-error.ts';
@@ -18,7 +19,17 @@ const PATTERN: readonly MatchOperator[] = ['Matches', 'Not Matches'];
  * @throws FilterError
  */
 export function compileFilter(expression: string, type: FilterType): Filter {
-  return compileExpression(parseExpression(expression), type);
+  const parsed = parseExpression(expression);
+  const growths = patternsOf(parsed).map((pattern) => Math.min(regexSize(pattern) - pattern.length, MAX_PATTERN_SIZE));
+  // Each pattern has a limit of its own, but hundreds of short ones with counted repetitions would take seconds to compile.
+  if (growths.reduce((sum, growth) => sum + Math.max(0, growth), 0) > MAX_PATTERN_SIZE)
+    throw new FilterError(`regular expressions are too large together: their repetitions add more than ${MAX_PATTERN_SIZE} parts`);
+  return compileExpression(parsed, type);
+}
+
+function patternsOf(expression: Expression): readonly string[] {
+  if (expression.kind === 'match') return PATTERN.includes(expression.operator) ? [expression.value ?? ''] : [];
+  return expression.kind === 'not' ? patternsOf(expression.operand) : expression.operands.flatMap(patternsOf);
 }
 
 function compileExpression(expression: Expression, type: FilterType): Filter {
