@@ -67,22 +67,32 @@ describe.skipIf(!requires('root, for network namespaces', canUseNamespaces()) ||
     });
 
     it.skipIf(ENVOY === undefined)('Envoy serves at the address of an IPv6 node, as a sidecar and as a gateway', async () => {
-    const host = await Host.boot();
-    await host.run('ip', 'address', 'add', 'dev', 'lo', 'fd00::1/64', 'nodad');
-    const entry = 'kind = "ingress-gateway" name = "edge" listeners = [{ port = 8080 services = [{ name = "api" }] }]';
-    await host.startAgent('-dev', '-bind=fd00::1', `-hcl=config_entries { bootstrap = [{ ${entry} }] }`);
-    const Expose = { Paths: [{ Path: '/v1/status/leader', ListenerPort: 8081 }] };
-    await host.register('service', { Name: 'api', Port: 8500, Connect: { SidecarService: { Check: PASSING, Proxy: { Expose } } } });
-    await host.register('service', { Kind: 'ingress-gateway', Name: 'edge' });
-    const envoys = ['api-sidecar-proxy', 'edge'].map((id, at) =>
-      host.start(LICTOR, 'connect', 'envoy', `-proxy-id=${id}`, `-envoy-binary=${ENVOY}`, `-admin-bind=127.0.0.1:${19_000 + at}`, '--', '--concurrency', '1'),
-    );
-    onTestFinished(async () => void (await Promise.all(envoys.map((envoy) => envoy.stop('SIGTERM')))));
-    for (const address of ['[fd00::1]:8080', '[fd00::1]:8081', '127.0.0.1:8080', '127.0.0.1:8081'])
-      expect(await eventually(() => host.curl(`${address}/v1/status/leader`), `a call to ${address}`)).toBe('"[fd00::1]:8300"');
-  });
+      const host = await Host.boot();
+      await host.run('ip', 'address', 'add', 'dev', 'lo', 'fd00::1/64', 'nodad');
+      const entry = 'kind = "ingress-gateway" name = "edge" listeners = [{ port = 8080 services = [{ name = "api" }] }]';
+      await host.startAgent('-dev', '-bind=fd00::1', `-hcl=config_entries { bootstrap = [{ ${entry} }] }`);
+      const Expose = { Paths: [{ Path: '/v1/status/leader', ListenerPort: 8081 }] };
+      await host.register('service', { Name: 'api', Port: 8500, Connect: { SidecarService: { Check: PASSING, Proxy: { Expose } } } });
+      await host.register('service', { Kind: 'ingress-gateway', Name: 'edge' });
+      const envoys = ['api-sidecar-proxy', 'edge'].map((id, at) =>
+        host.start(
+          LICTOR,
+          'connect',
+          'envoy',
+          `-proxy-id=${id}`,
+          `-envoy-binary=${ENVOY}`,
+          `-admin-bind=127.0.0.1:${19_000 + at}`,
+          '--',
+          '--concurrency',
+          '1',
+        ),
+      );
+      onTestFinished(async () => void (await Promise.all(envoys.map((envoy) => envoy.stop('SIGTERM')))));
+      for (const address of ['[fd00::1]:8080', '[fd00::1]:8081', '127.0.0.1:8080', '127.0.0.1:8081'])
+        expect(await eventually(() => host.curl(`${address}/v1/status/leader`), `a call to ${address}`)).toBe('"[fd00::1]:8300"');
+    });
 
-  it('0.0.0.0 leaves its ports at an IPv6 address that is listed with it', async () => {
+    it('0.0.0.0 leaves its ports at an IPv6 address that is listed with it', async () => {
       const host = await Host.boot();
       await host.startAgent('-dev', '-client=0.0.0.0 ::1');
       const answers = await eventually(() => host.run(process.execPath, '-e', ASK_DNS, '127.0.0.2:8600', '[::1]:8600'), 'DNS answers');

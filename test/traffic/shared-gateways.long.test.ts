@@ -36,7 +36,7 @@ describe.each(PROXIES)('%s gateways that several services share', (kind) => {
   const askShop = (path = '/', headers = {}) => ask(port, path, { headers: { host: 'shop', ...headers } });
   const expectUpdates = async (mark: string): Promise<void> => {
     await writeRoute('shop', { ResponseFilters: { Headers: [{ Set: { 'x-mark': mark } }] } });
-    await expect.poll(askShop).toMatchObject({ status: 200, headers: { 'x-mark': mark } });
+    await expect.poll(() => askShop()).toMatchObject({ status: 200, headers: { 'x-mark': mark } });
     await expect
       .poll(() => mesh.agent.json<ProxyReport[]>('/v1/agent/lictor/proxies'))
       .toMatchObject(Array(3).fill({ State: 'current', Rejections: [] }));

@@ -3,7 +3,7 @@ import type { InboundSnapshot, ProxySnapshot } from '@lictor/protocol/internal';
 import type { Resources } from './proto/index.ts';
 import { authorizeConnections, authorizeRequests } from './resources/inbound.ts';
 import { ResourceSet } from './resources/resource-set.ts';
-import { inboundTls } from './resources/tls.ts';
+import { addOwnRoots, inboundTls } from './resources/tls.ts';
 
 /**
  * Builds the secrets and filters from which listeners take their certificates and intentions. They depend on no setting that can fail, and
@@ -11,6 +11,7 @@ import { inboundTls } from './resources/tls.ts';
  */
 export function* buildAccessRules(snapshot: ProxySnapshot): Steps<Resources> {
   const set = new ResourceSet(snapshot, true);
+  addOwnRoots(set);
   for (const { Service, Leaf, Inbound } of snapshot.Gateway?.Terminated ?? [snapshot]) {
     inboundTls(set, Leaf, Inbound, false);
     authorizeConnections(set, Service, Inbound, []);

@@ -86,8 +86,8 @@ function* replaceInbound(
   const { resources, inboundNames } = yield* buildParts(snapshot, environment, 'inbound');
   if (inboundNames !== before.inboundNames) return undefined;
   // Upstreams use the leaf and the roots too, and may have a secret that the public listener lacks.
-  const hasSameCertificates = snapshot.Leaf === before.snapshot.Leaf && snapshot.Roots === before.snapshot.Roots;
-  if (!hasSameCertificates && resources.secrets.length < before.resources.secrets.size) return undefined;
+  if (snapshot.Leaf !== before.snapshot.Leaf && resources.secrets.length === 0) return undefined;
+  if (snapshot.Roots !== before.snapshot.Roots && resources.secrets.length < before.resources.secrets.size) return undefined;
   const inbound = yield* encoder.encode(resources);
   const all = { ...before.resources };
   for (const kind of Object.keys(inbound) as ResourceKind[]) {

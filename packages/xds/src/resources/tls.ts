@@ -92,7 +92,7 @@ export function inboundTls(set: ResourceSet, leaf: IssuedCert, inbound: InboundS
   // The admitted callers are in a secret, which Envoy also applies to a listener that it cannot update. The secret repeats the roots,
   // because Envoy validates with only one.
   const roots = domains.length === 1 ? { trusted_ca: inlinePems(ownDomain(set).RootPEMs) } : trustDomainsOf(domains);
-  const name = set.add('secrets', `callers:${leaf.Service ?? set.snapshot.Service}:${addRoots(set).name}`, {
+  const name = set.add('secrets', `callers:${leaf.Service ?? set.snapshot.Service}:${listOf(domains)}`, {
     validation_context: { ...roots, ...acceptedNames(callers) },
   });
   return downstreamTls(set, leaf, Protocol, [], () => ({ name, sds_config: set.ads }));
@@ -154,7 +154,7 @@ function ownDomain({ snapshot: { Roots } }: ResourceSet): DomainRoots {
   return { PeerName: '', TrustDomain: Roots.TrustDomain, RootPEMs: Roots.Roots.map(({ RootCert }) => RootCert) };
 }
 
-function addOwnRoots(set: ResourceSet): SecretReference {
+export function addOwnRoots(set: ResourceSet): SecretReference {
   return addTrustedRoots(set, 'roots', ownDomain(set).RootPEMs);
 }
 
@@ -163,8 +163,11 @@ function addOwnRoots(set: ResourceSet): SecretReference {
  * domain that its intentions do not know yet.
  */
 function addTrustDomains(set: ResourceSet, domains: readonly DomainRoots[]): SecretReference {
-  const name = `domains:${domains.map(({ TrustDomain }) => TrustDomain).join()}`;
-  return { name: set.add('secrets', name, { validation_context: trustDomainsOf(domains) }), sds_config: set.ads };
+  return { name: set.add('secrets', `domains:${listOf(domains)}`, { validation_context: trustDomainsOf(domains) }), sds_config: set.ads };
+}
+
+function listOf(domains: readonly DomainRoots[]): string {
+  return domains.map(({ TrustDomain }) => TrustDomain).join();
 }
 
 function trustDomainsOf(domains: readonly DomainRoots[]): Validation {

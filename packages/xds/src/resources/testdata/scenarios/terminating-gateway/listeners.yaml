@@ -8,27 +8,23 @@
       server_names:
       - db.default.dc1.internal.CLUSTER.consul
     filters:
-    - name: envoy.filters.network.rbac
-      typed_config:
-        rules:
-          policies:
-            from *:
-              permissions:
-              - any: true
-              principals:
-              - and_ids:
-                  ids:
-                  - authenticated:
-                      principal_name:
-                        safe_regex:
-                          regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
-        stat_prefix: connect_authz
-        "@type": type.googleapis.com/envoy.extensions.filters.network.rbac.v3.RBAC
+    - name: db/envoy.filters.network.rbac
+      config_discovery:
+        config_source:
+          ads: {}
+          resource_api_version: V3
+        type_urls:
+        - type.googleapis.com/envoy.extensions.filters.network.rbac.v3.RBAC
     - name: envoy.filters.network.tcp_proxy
       typed_config:
         stat_prefix: upstream.db.default.default.dc1
         cluster: db.default.dc1.internal.CLUSTER.consul
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    metadata:
+      filter_metadata:
+        lictor:
+          admitted:
+          - (?i:(?:[^/][^/]*)?)
     transport_socket:
       name: tls
       typed_config:
@@ -41,14 +37,9 @@
               ads: {}
               resource_api_version: V3
           combined_validation_context:
-            default_validation_context:
-              match_typed_subject_alt_names:
-              - san_type: URI
-                matcher:
-                  safe_regex:
-                    regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/(?i:(?:[^/][^/]*)?)
+            default_validation_context: {}
             validation_context_sds_secret_config:
-              name: roots
+              name: callers:db:CLUSTER.consul
               sds_config:
                 ads: {}
                 resource_api_version: V3

@@ -6,50 +6,23 @@
   filter_chains:
   - filters:
     - name: envoy.filters.network.rbac
-      typed_config:
-        rules:
-          policies:
-            from *:
-              permissions:
-              - any: true
-              principals:
-              - and_ids:
-                  ids:
-                  - not_id:
-                      or_ids:
-                        ids:
-                        - authenticated:
-                            principal_name:
-                              prefix: spiffe://PEER.consul
-                  - and_ids:
-                      ids:
-                      - authenticated:
-                          principal_name:
-                            safe_regex:
-                              regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/[^/]+
-            "peer east: from web":
-              permissions:
-              - any: true
-              principals:
-              - and_ids:
-                  ids:
-                  - not_id:
-                      or_ids:
-                        ids:
-                        - authenticated:
-                            principal_name:
-                              prefix: spiffe://CLUSTER.consul
-                  - authenticated:
-                      principal_name:
-                        safe_regex:
-                          regex: spiffe://PEER\.consul/ns/default/dc/[^/]+/svc/(?i:web)
-        stat_prefix: connect_authz
-        "@type": type.googleapis.com/envoy.extensions.filters.network.rbac.v3.RBAC
+      config_discovery:
+        config_source:
+          ads: {}
+          resource_api_version: V3
+        type_urls:
+        - type.googleapis.com/envoy.extensions.filters.network.rbac.v3.RBAC
     - name: envoy.filters.network.tcp_proxy
       typed_config:
         stat_prefix: public_listener
         cluster: local_app
         "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+    metadata:
+      filter_metadata:
+        lictor:
+          admitted:
+          - (?i:(?:[^/][^/]*)?)
+          - (?i:web)
     transport_socket:
       name: tls
       typed_config:
@@ -62,18 +35,9 @@
               ads: {}
               resource_api_version: V3
           combined_validation_context:
-            default_validation_context:
-              match_typed_subject_alt_names:
-              - san_type: URI
-                matcher:
-                  safe_regex:
-                    regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/(?i:(?:[^/][^/]*)?)
-              - san_type: URI
-                matcher:
-                  safe_regex:
-                    regex: spiffe://PEER\.consul/ns/default/dc/[^/]+/svc/(?i:web)
+            default_validation_context: {}
             validation_context_sds_secret_config:
-              name: domains:CLUSTER.consul,PEER.consul
+              name: callers:ledger:CLUSTER.consul,PEER.consul
               sds_config:
                 ads: {}
                 resource_api_version: V3

@@ -1,4 +1,4 @@
-- name: domains:CLUSTER.consul,PEER.consul
+- name: callers:ledger:CLUSTER.consul,PEER.consul
   validation_context:
     custom_validator_config:
       name: envoy.tls.cert_validator.spiffe
@@ -11,6 +11,15 @@
           trust_bundle:
             inline_string: (CERTIFICATE)
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig
+    match_typed_subject_alt_names:
+    - san_type: URI
+      matcher:
+        safe_regex:
+          regex: spiffe://CLUSTER\.consul/ns/default/dc/[^/]+/svc/(?i:(?:[^/][^/]*)?)
+    - san_type: URI
+      matcher:
+        safe_regex:
+          regex: spiffe://PEER\.consul/ns/default/dc/[^/]+/svc/(?i:web)
 - name: leaf:ledger
   tls_certificate:
     certificate_chain:
