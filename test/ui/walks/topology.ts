@@ -60,7 +60,6 @@ it('opens with the whole mesh in view and legible, and says what is wrong', asyn
     await edge(name).waitFor({ state: 'attached' });
   await tab.sees(/→ \S+ failing .* reports → postgres denied .* admin → vault no calls, denied .* → \S+ healthy /);
   await tab.picture('topology');
-  await tab.picture('edge');
 });
 
 it('holds still while figures change, when a service appears, and through a reload', async () => {
@@ -190,7 +189,7 @@ it('brings the edge of a row into view, with charts and a link to its requests b
   expect(await figures.getByRole('link', { name: 'Tap' }).getAttribute('href')).toBe('/ui/dc1/services/recommendations/tap?source=api');
   await open('edge=api/recommendations');
   await tab.sees(/Requests per \w+ 0 .* \d\d:\d\d .*Errors 0 % .* \d\d:\d\d/, figures);
-  await tab.check();
+  await tab.picture('edge');
 });
 
 it('folds services into groups, which a selection opens', async () => {

@@ -3,7 +3,8 @@ import { useMemo } from 'preact/hooks';
 import { formatRate, plural } from '../../text/format.ts';
 import type { Camera } from './camera.ts';
 import { type Condition, labelOf } from './condition.ts';
-import { placeLabels, type Route, routeOf } from './layout/route.ts';
+import { placeLabels, spotsAvoiding } from './layout/labels.ts';
+import { type Route, routeOf } from './layout/route.ts';
 import type { SceneLink } from './scene.ts';
 import type { View } from './view.ts';
 
@@ -31,7 +32,7 @@ export function Links(props: Props) {
   const routeFor = useMemo(() => {
     const routes = new Map<string, Route>();
     return ({ id, from, to }: SceneLink): Route => {
-      if (!routes.has(id)) routes.set(id, routeOf(layout.boxes.get(from)!, layout.boxes.get(to)!));
+      if (!routes.has(id)) routes.set(id, routeOf(layout.boxes.get(from)!, layout.boxes.get(to)!, layout.spacing));
       return routes.get(id)!;
     };
   }, [layout]);
@@ -70,6 +71,7 @@ export function Links(props: Props) {
 /** Draws the links of what is pointed at or selected once more, and the labels: theirs, or else those of trouble. */
 function Highlight({ view, camera, selected, pointedAt, routeFor, onSelect }: Routed) {
   const { links } = view.scene;
+  const spotsFor = useMemo(() => spotsAvoiding(links.length <= MAX_FULL_LINKS ? links.map(routeFor) : []), [links, routeFor]);
   const subjects = [pointedAt.value, selected];
   const active = links.filter(({ id, from, to }) => subjects.includes(id) || subjects.includes(from) || subjects.includes(to));
   const detail = camera.detail.value;
@@ -79,7 +81,7 @@ function Highlight({ view, camera, selected, pointedAt, routeFor, onSelect }: Ro
   const standing = detail === 'far' ? [] : links.filter((link) => showsAll || isTelling(link)).slice(-MAX_FULL_LINKS);
   // Trouble is placed first, so its labels stay where they are when others appear.
   const wanted = new Set([...standing.toReversed(), ...active.toReversed()]);
-  const labels = placeLabels([...wanted], (link) => routeFor(link).spots);
+  const labels = placeLabels([...wanted], (link) => spotsFor(routeFor(link)));
   const dimsRest = active.length > 0 && links.length <= MAX_FULL_LINKS;
   return (
     <div class={`topology-highlight ${dimsRest ? 'dims-rest' : ''}`} aria-hidden="true">
@@ -106,7 +108,7 @@ function Highlight({ view, camera, selected, pointedAt, routeFor, onSelect }: Ro
 
 interface LineProps {
   readonly condition: Pick<Condition, 'line' | 'tone'>;
-  readonly route: Omit<Route, 'spots'>;
+  readonly route: Pick<Route, 'path' | 'end' | 'heading'>;
   readonly perSecond?: number;
 }
 

@@ -7,6 +7,7 @@ import { type GroupCriterion, GROUPINGS, groupServices, suggestGrouping } from '
 import type { StoredGrid } from './layout/extend.ts';
 import { GridCache } from './layout/grid-cache.ts';
 import { place, type Placement } from './layout/place.ts';
+import { COMPACT, type Spacing, spacingToFill } from './layout/spacing.ts';
 import { type Edge, edgesAround, type Mesh, type Service } from './mesh.ts';
 import { buildScene, type Groups, partsOf, type Scene } from './scene.ts';
 
@@ -26,6 +27,10 @@ export interface View {
   readonly arrangement: string;
   readonly arrangeAgain: () => void;
 }
+
+/** The room for the drawing on a laptop, on its own page and in a service's tab. It is fixed, so resizing a window moves no service. */
+const CANVAS = { page: { width: 1030, height: 610 }, tab: { width: 1030, height: 410 } };
+const IS_NARROW_SCREEN = matchMedia('(max-width: 64rem)').matches;
 
 const gridCache = new GridCache(sessionStorage);
 
@@ -56,15 +61,20 @@ export function useView(mesh: Mesh, fixedFocus: string | undefined): View {
     gridCache.forget();
     setRound(round + 1);
   };
-  const arrangement = `${name} ${round} ${grids.get('')?.arranged}`;
-  return { focus, isEmpty: scope.edges.length === 0, grouping, groups, ...shown, layout: useLayout(grids), arrangement, arrangeAgain };
+  const main = grids.get('')!;
+  // Groups need the room when they open, and a narrow screen would shrink the names of a spread-out drawing.
+  const isCompact = groups.of.size > 0 || IS_NARROW_SCREEN;
+  const layout = useLayout(grids, isCompact ? COMPACT : spacingToFill(main, fixedFocus === undefined ? CANVAS.page : CANVAS.tab));
+  const arrangement = JSON.stringify([name, round, main.arranged, layout.spacing]);
+  return { focus, isEmpty: scope.edges.length === 0, grouping, groups, ...shown, layout, arrangement, arrangeAgain };
 }
 
-function useLayout(grids: ReadonlyMap<string, StoredGrid>): Placement {
+function useLayout(grids: ReadonlyMap<string, StoredGrid>, spacing: Spacing): Placement {
   const last = useRef<{ grids: typeof grids; layout: Placement } | undefined>(undefined);
   const before = last.current?.grids;
-  if (before?.size !== grids.size || [...grids].some(([name, grid]) => before.get(name) !== grid))
-    last.current = { grids, layout: place(grids) };
+  const isRespaced = JSON.stringify(last.current?.layout.spacing) !== JSON.stringify(spacing);
+  if (isRespaced || before?.size !== grids.size || [...grids].some(([name, grid]) => before.get(name) !== grid))
+    last.current = { grids, layout: place(grids, spacing) };
   return last.current!.layout;
 }
 

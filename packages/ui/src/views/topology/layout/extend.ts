@@ -1,7 +1,7 @@
 import { arrange, type Cell, type PlainGraph, type Grid } from './arrange.ts';
 import { widthFor } from './measures.ts';
 
-/** A grid with the number of its cells that `arrange` has filled. The others were added one by one. */
+/** A grid with the number of its cells that `arrange` has filled. They come first, and the others were added one by one. */
 export interface StoredGrid extends Grid {
   readonly arranged: number;
 }

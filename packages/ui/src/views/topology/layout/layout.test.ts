@@ -1,9 +1,12 @@
+import type { XYPosition } from '@xyflow/system';
 import { describe, expect, it } from 'vitest';
 import { arrange, type PlainGraph, type Grid } from './arrange.ts';
 import { extend } from './extend.ts';
 import { GridCache } from './grid-cache.ts';
+import { placeLabels, spotsAvoiding } from './labels.ts';
 import { boundsOf, nextBox, place } from './place.ts';
-import { placeLabels, routeOf } from './route.ts';
+import { routeOf } from './route.ts';
+import { COMPACT, spacingToFill } from './spacing.ts';
 
 function graphOf(...pairs: readonly string[]): PlainGraph {
   const links = pairs.map((pair) => ({ from: pair.split('>')[0]!, to: pair.split('>')[1]! }));
@@ -120,6 +123,43 @@ describe('place', () => {
     const { boxes } = layoutOf(arrange(graphOf('web>api', 'api>db')));
     const next = (from: string, dx: number) => nextBox(boxes, boxes.get(from)!, [dx, 0]);
     expect([next('web', 1), next('db', -1), next('db', 1)]).toEqual(['api', 'api', undefined]);
+  });
+});
+
+describe('spacing', () => {
+  const canvas = { width: 1030, height: 610 };
+  const pairs = `shoppers>storefront storefront>cart storefront>checkout storefront>catalog storefront>recommendations catalog>postgres
+    recommendations>catalog recommendations>redis cart>redis checkout>cart checkout>inventory checkout>payments checkout>shipping
+    inventory>postgres analytics>postgres analytics>payments`.split(/\s+/);
+  const shop = graphOf(...pairs);
+  const grid = extend(undefined, shop);
+  const { boxes, spacing } = place(new Map([['', grid]]), spacingToFill(grid, canvas));
+
+  it('spreads a small mesh over the canvas', () => {
+    const { width, height } = boundsOf([...boxes.values()]);
+    expect(Math.min(width / canvas.width, height / canvas.height)).toBeGreaterThan(0.75);
+    expect(Math.max(width / canvas.width, height / canvas.height)).toBeLessThanOrEqual(1);
+  });
+
+  it('leaves room for a label on each of its edges that covers no other edge', () => {
+    const routes = shop.links.map(({ from, to }) => routeOf(boxes.get(from)!, boxes.get(to)!, spacing));
+    const labels = placeLabels(routes, spotsAvoiding(routes));
+    // A label with a rate and a latency measures about 40 by 26 pixels.
+    const covers = (label: XYPosition, { x, y }: XYPosition) => Math.abs(x - label.x) < 20 && Math.abs(y - label.y) < 13;
+    const covered = Array.from(labels.values(), (label) =>
+      pairs.filter((_, at) => routes[at]!.trace().some((point) => covers(label, point))),
+    );
+    expect(covered).toEqual(pairs.map((pair) => [pair]));
+  });
+
+  it('stays the same when a new service adds a column', () => {
+    const grown = extend(grid, graphOf(...pairs, 'postgres>a-new-service-with-a-long-name'));
+    expect(grown.widths).toHaveLength(grid.widths.length + 1);
+    expect(spacingToFill(grown, canvas)).toEqual(spacing);
+  });
+
+  it('is compact for a large mesh', () => {
+    expect(spacingToFill(extend(undefined, graphOf(...randomPairs(200, 400, 1))), canvas)).toEqual(COMPACT);
   });
 });
 

@@ -1,10 +1,11 @@
 // The measures of the drawing, in pixels at a zoom of 1. They fit the font size of 12 px in styles/topology.css.
 
 export const NODE_HEIGHT = 28;
-/** The distance from one row to the next. Long edges run in the space between two rows. */
+/** The least distance from one row to the next. Long edges run in the space between two rows. */
 export const ROW_PITCH = 46;
-/** The space between two columns, where edges bend and have their labels. */
+/** The least space between two columns, where edges bend and have their labels. */
 export const COLUMN_GAP = 58;
+export const LABEL = { width: 54, height: 29 };
 
 const MIN_NODE_WIDTH = 84;
 /** A name that needs more wraps into a second line. */

@@ -1,11 +1,13 @@
 import type { Rect } from '@xyflow/system';
 import type { Grid } from './arrange.ts';
-import { COLUMN_GAP, NODE_HEIGHT, ROW_PITCH } from './measures.ts';
+import { NODE_HEIGHT } from './measures.ts';
+import { COMPACT, type Spacing } from './spacing.ts';
 
 export interface Placement {
   readonly boxes: ReadonlyMap<string, Rect>;
   /** The frame around the members of each open group. */
   readonly frames: ReadonlyMap<string, Rect>;
+  readonly spacing: Spacing;
 }
 
 const FRAME_PADDING = { side: 20, top: 40, bottom: 16 };
@@ -13,22 +15,23 @@ const FRAME_PADDING = { side: 20, top: 40, bottom: 16 };
 const ROWS_BETWEEN = 2;
 
 /** Turns cells into boxes. The grid named '' is at the top, and those of open groups fill shelves below it. All share the same rows. */
-export function place(grids: ReadonlyMap<string, Grid>): Placement {
+export function place(grids: ReadonlyMap<string, Grid>, spacing = COMPACT): Placement {
+  const { columnGap, rowPitch } = spacing;
   const [boxes, frames] = [new Map<string, Rect>(), new Map<string, Rect>()];
   // Grids are wider than high, so there are more shelves than grids on one.
   const perShelf = Math.round(Math.sqrt(0.6 * (grids.size - 1)));
   let [left, topRow, nextShelfRow] = [0, 0, 0];
   for (const [name, { widths, cells }] of grids) {
     const starts = [left];
-    for (const width of widths) starts.push(starts.at(-1)! + width + COLUMN_GAP);
+    for (const width of widths) starts.push(starts.at(-1)! + width + columnGap);
     for (const [id, column, row] of cells)
-      boxes.set(id, { x: starts[column]!, y: (topRow + row) * ROW_PITCH, width: widths[column]!, height: NODE_HEIGHT });
+      boxes.set(id, { x: starts[column]!, y: (topRow + row) * rowPitch, width: widths[column]!, height: NODE_HEIGHT });
     if (name !== '') frames.set(name, frameAround(boundsOf(cells.map(([id]) => boxes.get(id)!))));
     nextShelfRow = Math.max(nextShelfRow, ...cells.map(([, , row]) => topRow + row + 1 + ROWS_BETWEEN));
-    left = starts.at(-1)! + COLUMN_GAP;
+    left = starts.at(-1)! + columnGap;
     if (name === '' || frames.size % perShelf === 0) [left, topRow] = [0, nextShelfRow];
   }
-  return { boxes, frames };
+  return { boxes, frames, spacing };
 }
 
 function frameAround({ x, y, width, height }: Rect): Rect {
