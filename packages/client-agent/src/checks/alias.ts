@@ -15,7 +15,8 @@ const IDLE_INTERVAL_MS = 1_000;
 const MAX_QUOTED_LENGTH = 8192;
 
 export interface AliasTarget {
-  readonly checkId: string;
+  /** The ID of the alias itself. Undefined when the target is on another node, where the same ID names another check. */
+  readonly checkId: string | undefined;
   /** The node's name; empty for this agent's own node. */
   readonly node: string;
   readonly serviceId: string;

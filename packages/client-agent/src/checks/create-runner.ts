@@ -1,7 +1,7 @@
 import { type Clock, type Logger, messageOf, type Random } from '@lictor/base';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { checkType } from '@lictor/mesh/internal';
-import { type CheckDefinition, LictorError, rejected, type Secret, type ServerRpc } from '@lictor/protocol/internal';
+import { type CheckDefinition, isSameName, LictorError, rejected, type Secret, type ServerRpc } from '@lictor/protocol/internal';
 import type { LocalState } from '../local/state.ts';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias.ts';
 import type { CheckTls } from './check-tls.ts';
@@ -90,8 +90,10 @@ export function createRunner(
   const type = checkType(definition);
   if (type === 'ttl') return new TtlCheck({ checkId, ttlMs: definition.TTL, outputMaxBytes, publish, clock, logger });
   if (type === 'alias') {
-    const target = { checkId, node: definition.AliasNode, serviceId: definition.AliasService };
-    if (target.node === '') return new LocalAliasCheck(target, deps.local, clock, publish);
+    const { AliasNode: node, AliasService: serviceId } = definition;
+    const isOwnNode = node === '' || isSameName(node, config.nodeName);
+    const target = { checkId: isOwnNode ? checkId : undefined, node, serviceId };
+    if (node === '') return new LocalAliasCheck(target, deps.local, clock, publish);
     return new RemoteAliasCheck(target, { server: deps.server, clock, random, token }, publish);
   }
   return new PeriodicCheck({

@@ -98,6 +98,15 @@ export class CheckManager implements LocalChecks {
     state.putCheck({ check, definition, token: options.token, source: options.source });
     if (options.source === 'api') store.saveCheck({ check, definition, token: options.token.reveal() });
     else if (wasStored) store.removeCheck(id);
+    // An initial status counts as the first report, so that it expires like one.
+    if (
+      options.source === 'api' &&
+      previous === undefined &&
+      definition.TTL > 0 &&
+      (check.Status === 'passing' || check.Status === 'warning')
+    ) {
+      store.saveCheckState({ checkId: id, status: check.Status, output: '', expiresAtMs: this.#deps.clock.now() + definition.TTL });
+    }
     const token = (): Secret => (options.token.isEmpty ? this.#deps.tokens.forRegistration(options.source) : options.token);
     const runner = createRunner(id, definition, token, this.#deps, (status, output) => state.updateCheck(id, status, output));
     this.#runners.set(id, runner);
@@ -134,7 +143,12 @@ export class CheckManager implements LocalChecks {
         if (definition === undefined) this.putPassive({ ...check, Node: config().nodeName }, options);
         else {
           checkRunnable(definition, 'api', config());
-          this.put(definition, service, options, check.Interval === '' || check.Timeout === '' ? 'service' : 'check');
+          this.put(
+            this.#withoutOutdatedStatus(definition),
+            service,
+            options,
+            check.Interval === '' || check.Timeout === '' ? 'service' : 'check',
+          );
         }
       } catch (error) {
         logger.warn('a stored check could not be restored', { check: check.CheckID, error: LictorError.from(error).message });
@@ -166,6 +180,15 @@ export class CheckManager implements LocalChecks {
   #stopRunner(id: string): void {
     this.#runners.get(id)?.stop();
     this.#runners.delete(id);
+  }
+
+  /**
+   * Drops the initial status of a restored check, whose service may have failed since. A TTL check without a stored report keeps it, because
+   * earlier releases stored none for the initial status.
+   */
+  #withoutOutdatedStatus(definition: CheckDefinition): CheckDefinition {
+    const isUnreported = definition.TTL > 0 && this.#deps.store.loadCheckState(definition.CheckID) === undefined;
+    return isUnreported ? definition : { ...definition, Status: '' };
   }
 
   /** The last TTL report from before a restart, unless it has expired. */

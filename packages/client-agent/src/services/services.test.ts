@@ -194,6 +194,21 @@ describe('the state after a restart', () => {
     expect(JSON.stringify(sent?.request)).not.toContain('secret-token');
   });
 
+  it.each([
+    [29_000, 'passing'],
+    [31_000, 'critical'],
+  ])('has the initial status of a check only within its TTL: after %d ms it is %s', async (elapsedMs, expected) => {
+    const folder = dataDir();
+    const first = await start({ dataDir: folder });
+    await first.agent.services.register(serviceOf({ name: 'web', check: { ttl: '30s', status: 'passing' } }), API);
+    await first.agent.stop();
+    const second = createTestAgent({ dataDir: folder });
+    agents.push(second);
+    await second.clock.advance(elapsedMs);
+    await second.agent.start();
+    expect(second.agent.checks.get('service:web')?.Status).toBe(expected);
+  });
+
   it('does not have a TTL report that has expired', async () => {
     const folder = dataDir();
     const first = await start({ dataDir: folder });
