@@ -220,6 +220,8 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     ...(deps.onReloading !== undefined && { onReloading: deps.onReloading }),
     leave: async () => {
       logger.info('agent is leaving');
+      // The leader now removes the node, and any later write would bring it back without a liveness check.
+      syncer.stop();
       await deps.leaveCluster?.();
       deps.onLeave?.();
     },

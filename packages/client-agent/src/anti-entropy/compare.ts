@@ -52,7 +52,7 @@ function isSameNode(info: NodeInfo, node: Node | null): boolean {
 
 function compareServices(state: LocalState, remote: Readonly<Record<string, NodeService>>): void {
   for (const [id, record] of state.services) {
-    const known = remote[id];
+    const known = Object.hasOwn(remote, id) ? remote[id] : undefined;
     if (known === undefined) {
       record.isInSync = false;
       continue;

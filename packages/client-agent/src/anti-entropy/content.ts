@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { canonicalJson, isObject } from '@lictor/base';
 import type { HealthCheck, NodeService, RegisterCheck, RegisterService } from '@lictor/protocol/internal';
 
 /** Converts a row to the form of PUT /v1/catalog/register. */
@@ -37,6 +38,8 @@ export function isSameCheck(local: HealthCheck, remote: HealthCheck): boolean {
 }
 
 const SERVER_WRITTEN = new Set(['CreateIndex', 'ModifyIndex', 'LocallyRegisteredAsSidecar']);
+/** In these maps of the user, a zero or an empty string differs from a missing key. */
+const FREE_FORM = new Set(['Meta', 'Config', 'Arguments']);
 
 /** The compared fields of a service. Only catalog rows have the node's name. */
 function serviceContent(service: NodeService & { readonly Node?: string }): unknown {
@@ -57,7 +60,11 @@ function content(value: unknown): unknown {
   if (value === null) return undefined;
   const kept = Object.entries(value)
     .filter(([key]) => !SERVER_WRITTEN.has(key))
-    .map(([key, member]) => [key, content(member)] as const)
+    .map(([key, member]) => [key, FREE_FORM.has(key) ? exactContent(member) : content(member)] as const)
     .filter(([, member]) => member !== undefined);
   return kept.length === 0 ? undefined : Object.fromEntries(kept);
+}
+
+function exactContent(map: unknown): string | undefined {
+  return isObject(map) && Object.keys(map).length > 0 ? canonicalJson(map) : undefined;
 }

@@ -1,10 +1,12 @@
 import type { Random } from '@lictor/base';
-import { LictorError } from '@lictor/protocol/internal';
+import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 
 /** The interval of Consul's anti-entropy (developer.hashicorp.com/consul/docs/concept/consistency). */
 export const FULL_SYNC_INTERVAL_MS = 60_000;
 const RETRY_MS = 15_000;
-const NO_LEADER_RETRY_MS = 500;
+const FAILOVER_RETRY_MS = 500;
+/** The errors during an election, and of a call whose server has failed or lost its leadership. */
+const FAILOVERS: ReadonlySet<ErrorCode> = new Set(['no-leader', 'outcome-unknown', 'deadline-exceeded']);
 const SMALL_CLUSTER = 128;
 
 export type SyncKind = 'full' | 'partial';
@@ -90,9 +92,9 @@ export class SyncSchedule {
 
   failed(nowMs: number, error: unknown): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
-    // An election ends soon, and a new token may help at once; other failures get a longer pause.
-    const isElection = error instanceof LictorError && error.code === 'no-leader';
-    const baseMs = isElection || this.#isFullWanted ? NO_LEADER_RETRY_MS : RETRY_MS;
+    // A failover ends soon, and a new token may help at once; other failures get a longer pause.
+    const isFailover = error instanceof LictorError && FAILOVERS.has(error.code);
+    const baseMs = isFailover || this.#isFullWanted ? FAILOVER_RETRY_MS : RETRY_MS;
     const retryAtMs = nowMs + baseMs * (1 + this.#random.float());
     this.#state = { kind: 'retrying', retryAtMs };
     return { wakeAtMs: retryAtMs };

@@ -6,7 +6,7 @@ import type { LocalState } from '../local/index.ts';
 import { Syncer } from './syncer.ts';
 
 /** A syncer with a state that reports changes, and with servers that answer on request. */
-function create(): { readonly syncer: Syncer; readonly change: () => void; readonly answer: () => Promise<void> } {
+function create(clock = new FakeClock()): { readonly syncer: Syncer; readonly change: () => void; readonly answer: () => Promise<void> } {
   let onDirty = (): void => undefined;
   const pending: (() => void)[] = [];
   const state = {
@@ -26,7 +26,7 @@ function create(): { readonly syncer: Syncer; readonly change: () => void; reado
   };
   const info = { id: '', name: 'n', address: '', datacenter: 'dc1', taggedAddresses: {}, meta: {} };
   const tokens = { agentToken: () => NO_TOKEN, defaultToken: () => NO_TOKEN };
-  const deps = { state, server, clock: new FakeClock(), random: seededRandom(1), metrics: silentMetrics, logger: silentLogger };
+  const deps = { state, server, clock, random: seededRandom(1), metrics: silentMetrics, logger: silentLogger };
   const syncer = new Syncer({ ...deps, ...tokens, node: () => info, clusterSize: () => 1 });
   return {
     syncer,
@@ -60,6 +60,18 @@ describe('waiting for a change to be in the catalog', () => {
     expect(await isDone(first)).toBe(true);
     expect(await isDone(second)).toBe(false);
     while (!(await isDone(second))) await answer();
+    syncer.stop();
+  });
+
+  it('ends at once without a change while a periodic sync waits for the servers, so that an outage delays no TTL report', async () => {
+    const clock = new FakeClock();
+    const { syncer, change, answer } = create(clock);
+    syncer.start();
+    while (!(await isDone(syncer.settled()))) await answer();
+    await clock.advance(121_000);
+    expect(await isDone(syncer.settled())).toBe(true);
+    change();
+    expect(await isDone(syncer.settled())).toBe(false);
     syncer.stop();
   });
 

@@ -63,13 +63,28 @@ async function markDifferences(deps: SyncDeps, signal: AbortSignal): Promise<voi
 export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<void> {
   const { state } = deps;
   if (!state.isNodeInSync) await registerNode(deps, signal);
+  overwriteRespelled(state.services);
   const services = [...state.services].filter(([, record]) => !record.isInSync);
   await inParallel(services, ([id, record]) =>
     record.isDeleted ? removeService(deps, id, record, signal) : sendService(deps, record, signal),
   );
+  overwriteRespelled(state.checks);
   // A service that was registered during this round is sent in the next one, together with its checks.
   const checks = [...state.checks].filter(([, record]) => !record.isInSync && (record.isDeleted || !isServicePending(state, record)));
   await inParallel(checks, ([id, record]) => (record.isDeleted ? removeCheck(deps, id, record, signal) : sendCheck(deps, record, signal)));
+}
+
+/** The catalog has one row for `web` and `Web`. While the agent has either, that row is overwritten instead of removed. */
+function overwriteRespelled(rows: Map<string, Row>): void {
+  const removed = [...rows].filter(([, { isDeleted }]) => isDeleted);
+  if (removed.length === 0) return;
+  const live = new Map([...rows].filter(([, { isDeleted }]) => !isDeleted).map(([id, row]) => [id.toLowerCase(), row]));
+  for (const [id] of removed) {
+    const successor = live.get(id.toLowerCase());
+    if (successor === undefined) continue;
+    successor.isInSync = false;
+    rows.delete(id);
+  }
 }
 
 function isServicePending(state: LocalState, { check }: CheckRecord): boolean {

@@ -165,6 +165,65 @@ describe('anti-entropy', () => {
     expect(test.catalog.services.size).toBe(0);
   });
 
+  it('counts the time until a deregistration from the first failure since the registration', async () => {
+    const { agent, clock } = await start();
+    const web = serviceOf({ name: 'web', check: { ttl: '10m', deregister_critical_service_after: '1m' } });
+    await agent.services.register(web, API);
+    await clock.advance(600_000 + 59_000);
+    expect(agent.services.get('web')).toBeDefined();
+    await agent.services.register(web, API);
+    await clock.advance(600_000 + 59_000);
+    expect(agent.services.get('web')).toBeDefined();
+    await clock.advance(32_000);
+    expect(agent.services.get('web')).toBeUndefined();
+  });
+
+  it.each([
+    { meta: { canary: '' } },
+    { meta: { CreateIndex: '7' } },
+    { proxy: { config: { local_request_timeout_ms: 0 } } },
+    { proxy: { upstreams: [{ destination_name: 'db', local_bind_port: 2, config: { limits: { max_connections: 0 } } }] } },
+  ])('writes %j after an outage, although it looks like no value', async ({ meta, proxy }) => {
+    const test = await start();
+    const fields = { name: 'proxy', kind: 'connect-proxy', port: 1 };
+    const before = { destination_service_name: 'web', upstreams: [{ destination_name: 'db', local_bind_port: 2 }] };
+    await test.agent.services.register(serviceOf({ ...fields, proxy: before }), API);
+    await test.settle();
+    const stored = test.catalog.services.get('proxy');
+    test.catalog.failure = new LictorError('unavailable', 'away');
+    await test.agent.services.register(serviceOf({ ...fields, meta, proxy: { ...before, ...proxy } }), API);
+    await test.settle();
+    test.catalog.failure = undefined;
+    await test.clock.advance(FULL_MS);
+    expect(test.catalog.services.get('proxy')).not.toEqual(stored);
+    const count = writes(test);
+    await test.clock.advance(FULL_MS);
+    expect(writes(test)).toBe(count);
+  });
+
+  it('writes a service whose ID is a property of every object', async () => {
+    const { catalog } = await start(undefined, { services: [serviceOf({ name: 'constructor', enable_tag_override: true })] });
+    expect([...catalog.services.keys()]).toEqual(['constructor']);
+  });
+
+  it.each(['outcome-unknown', 'deadline-exceeded'] as const)('reports health within a second of losing a server: %s', async (code) => {
+    const test = await start();
+    test.catalog.failure = new LictorError(code, 'the server has gone');
+    await test.agent.checks.register(checkOf({ name: 'c', ttl: '1h' }), API);
+    await test.settle();
+    test.catalog.failure = undefined;
+    await test.clock.advance(1000);
+    expect(test.catalog.checks.get('c')?.Status).toBe('critical');
+  });
+
+  it('writes nothing after the agent has left, which would bring its node back', async () => {
+    const test = await start(undefined, { checks: [checkOf({ name: 'c', ttl: '1s', status: 'passing' })] });
+    await test.agent.lifecycle.leave();
+    test.catalog.node = null;
+    await test.clock.advance(FULL_MS);
+    expect(test.catalog.node).toBeNull();
+  });
+
   it('raises a deregistration time below a minute, and says so', async () => {
     const test = await start();
     await test.agent.services.register(

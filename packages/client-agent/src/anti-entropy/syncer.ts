@@ -32,6 +32,8 @@ export class Syncer {
   readonly #stopped = new AbortController();
   #timer: Timer | undefined;
   #isSyncScheduled = false;
+  /** True when a timer has started the running sync. No caller waits for such a sync, because an outage would then delay every TTL report. */
+  #isPeriodic = false;
   #unsubscribe: (() => void) | undefined;
   /** The callers that wait for the running sync, and those that wait for the next one. */
   #waitingForCurrent: (() => void)[] = [];
@@ -78,7 +80,7 @@ export class Syncer {
     const { state } = this.#schedule;
     const isRunning = state.kind === 'syncing';
     if (this.#isSyncScheduled || (isRunning && state.isDirty)) return new Promise((resolve) => this.#waitingForNext.push(resolve));
-    return isRunning ? new Promise((resolve) => this.#waitingForCurrent.push(resolve)) : Promise.resolve();
+    return isRunning && !this.#isPeriodic ? new Promise((resolve) => this.#waitingForCurrent.push(resolve)) : Promise.resolve();
   }
 
   /** Resolves the callers whose changes the finished sync included, or all callers when no other sync follows. */
@@ -101,13 +103,17 @@ export class Syncer {
     });
   }
 
-  #apply(effects: SyncEffects): void {
+  #apply(effects: SyncEffects, { isPeriodic = false } = {}): void {
     const { clock } = this.#deps;
     if (effects.wakeAtMs !== undefined) {
       this.#timer?.cancel();
-      this.#timer = clock.setTimer(effects.wakeAtMs - clock.monotonic(), () => this.#apply(this.#schedule.due(clock.monotonic())));
+      this.#timer = clock.setTimer(effects.wakeAtMs - clock.monotonic(), () =>
+        this.#apply(this.#schedule.due(clock.monotonic()), { isPeriodic: true }),
+      );
     }
-    if (effects.run !== undefined) void this.#run(effects.run);
+    if (effects.run === undefined) return;
+    this.#isPeriodic = isPeriodic;
+    void this.#run(effects.run);
   }
 
   /** The call with the fewest refusals sets the pause, so that one which always fails does not slow the retries of the others. */

@@ -43,7 +43,7 @@ export interface CheckRecord {
   isInSync: boolean;
   isDeleted: boolean;
   refusal?: Refusal | undefined;
-  /** The monotonic time at which it became critical, ms. */
+  /** The monotonic time since which its results have been critical, ms. The initial status is no result, so it deregisters no service. */
   criticalSinceMs?: number | undefined;
   /** The timer of a deferred sync, for a change of the output alone. */
   deferred?: Timer | undefined;
@@ -135,11 +135,10 @@ export class LocalState {
   }
 
   putCheck(record: Pick<CheckRecord, 'check' | 'definition' | 'token' | 'source'>): void {
-    const { CheckID: id, Status: status } = record.check;
+    const id = record.check.CheckID;
     const previous = this.checks.get(id);
     previous?.deferred?.cancel();
-    const criticalSinceMs = status === 'critical' ? (previous?.criticalSinceMs ?? this.#options.clock.monotonic()) : undefined;
-    this.checks.set(id, { ...record, criticalSinceMs, isInSync: false, isDeleted: false });
+    this.checks.set(id, { ...record, isInSync: false, isDeleted: false });
     this.#liveChecks.set(id, record.check);
     this.exposeCheck(id, previous?.exposure);
     this.#healthChanged(record.check.ServiceID);
