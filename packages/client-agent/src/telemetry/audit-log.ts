@@ -115,7 +115,7 @@ export class ApiAuditLog implements ApiAudit {
       },
     };
     const onRotationFailed = (error: unknown): void =>
-      logger.warn('the audit log cannot be renamed and continues to grow', { sink: name, error: messageOf(error) });
+      logger.warn('the audit log cannot be rotated and continues to grow', { sink: name, error: messageOf(error) });
     const stream = STANDARD_STREAMS[file.path];
     const writer =
       stream === undefined ? new RotatingLogFile({ ...file, clock, listener, onRotationFailed }) : createStreamWriter(stream, listener);

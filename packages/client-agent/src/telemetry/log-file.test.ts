@@ -54,6 +54,13 @@ const archives = (): string[] =>
 
 /** https://developer.hashicorp.com/consul/docs/agent/config/cli-flags#_log_file */
 describe('the log file', () => {
+  it('is written although an old archive cannot be deleted', async () => {
+    mkdirSync(join(folder, 'agent-1000000000000000000.log'));
+    await writeLines(createFile(join(folder, 'agent.log'), { maxFiles: -1, rotateBytes: 1 }), 'a', 'b');
+    expect(text('agent.log')).toBe('b\n');
+    expect(told).toHaveLength(1);
+  });
+
   it('is opened again after another program has moved, replaced or deleted it', async () => {
     const path = join(folder, 'agent.log');
     const file = createFile(path);

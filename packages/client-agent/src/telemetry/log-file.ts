@@ -18,7 +18,7 @@ export interface LogFileOptions {
   readonly mode?: number;
   readonly clock: Clock;
   readonly listener: LossListener;
-  /** Called once when a file that is due for rotation cannot be renamed. The file then continues to grow. */
+  /** Called once when the file cannot be renamed, or an old one cannot be deleted. The log then continues to grow. */
   readonly onRotationFailed: (error: unknown) => void;
 }
 
@@ -133,14 +133,18 @@ export class RotatingLogFile implements LogWriter {
     try {
       await this.#archive();
     } catch (error) {
-      if (!this.#hasRotationFailed) this.#options.onRotationFailed(error);
-      this.#hasRotationFailed = true;
+      this.#rotationFailed(error);
       return { handle: file.handle, sizeBytes: 0, startedMs: this.#options.clock.now() };
     }
     this.#current = undefined;
     await file.handle.close();
     await this.#prune();
     return this.#open(false);
+  }
+
+  #rotationFailed(error: unknown): void {
+    if (!this.#hasRotationFailed) this.#options.onRotationFailed(error);
+    this.#hasRotationFailed = true;
   }
 
   async #archive(): Promise<void> {
@@ -152,9 +156,13 @@ export class RotatingLogFile implements LogWriter {
   async #prune(): Promise<void> {
     const { maxFiles } = this.#options;
     if (maxFiles === 0) return;
-    const archives = await this.#names.listArchives();
-    const surplus = archives.slice(0, Math.max(0, archives.length - Math.max(0, maxFiles)));
-    await Promise.all(surplus.map((path) => rm(path, { force: true })));
+    try {
+      const archives = await this.#names.listArchives();
+      const surplus = archives.slice(0, Math.max(0, archives.length - Math.max(0, maxFiles)));
+      await Promise.all(surplus.map((path) => rm(path, { force: true })));
+    } catch (error) {
+      this.#rotationFailed(error);
+    }
   }
 }
 

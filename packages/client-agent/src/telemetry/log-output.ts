@@ -83,7 +83,7 @@ export function createLogHub(config: Pick<RuntimeConfig, 'log'>, clock: Clock): 
   if (log.file !== '') {
     const { file: path, rotateBytes, rotateDurationMs, rotateMaxFiles: maxFiles } = log;
     const onRotationFailed = (error: unknown): void =>
-      logger.warn('the log file cannot be renamed and continues to grow', { file: path, error: messageOf(error) });
+      logger.warn('the log file cannot be rotated and continues to grow', { file: path, error: messageOf(error) });
     const listener = reportLosses('the log file');
     writers.push(new RotatingLogFile({ path, rotateBytes, rotateDurationMs, maxFiles, clock, listener, onRotationFailed }));
   }
