@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import type { AgentMember, AgentPool, AgentPools, Membership, PoolCoordinate, PoolMember } from '@lictor/api/internal';
 import { type Clock, type HostPort, joinHostPort, type Logger, parseHostPortOr } from '@lictor/base';
+import { lookupHost } from '@lictor/base/system';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import { type Coordinate, LictorError } from '@lictor/protocol/internal';
 import { dialErrorText, timeoutText } from '../checks/probes/go-errors.ts';
@@ -124,7 +125,7 @@ export class AgentMembership implements Membership {
   #dial(target: HostPort): Promise<string | undefined> {
     const where = joinHostPort(target.host, target.port);
     return new Promise((resolve) => {
-      const socket = connect(target);
+      const socket = connect({ ...target, lookup: lookupHost });
       const finish = (text: string | undefined): void => {
         timer.cancel();
         socket.destroy();
