@@ -39,6 +39,13 @@ describe('loading configuration', () => {
     expect(config.log.level).toBe('trace');
   });
 
+  it('takes zero as the default where it would fail every request, as Consul does', () => {
+    const zeros = `limits { rpc_rate = 0 rpc_max_burst = 0 } dns_config { recursor_timeout = "0s" }
+      performance { grpc_keepalive_interval = "0s" grpc_keepalive_timeout = "0s" }`;
+    const { limits, dns, grpc } = loadTexts({});
+    expect(loadTexts({ '/a.hcl': 'limits { rpc_rate = 5 }', '/b.hcl': zeros })).toMatchObject({ limits, dns, grpc });
+  });
+
   it('uses the weight 1 when a file lacks it', () => {
     const text = 'services = [{ name = "a" weights { passing = 5 } }, { name = "b" weights { warning = 0 } }]';
     expect(loadTexts({ '/a.hcl': text }).services.map(({ Weights }) => Weights)).toEqual([

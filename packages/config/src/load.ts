@@ -3,6 +3,7 @@ import { disableInvalidFederation } from './build/federation.ts';
 import { type BuildEnvironment, buildRuntime } from './build/runtime.ts';
 import { validateRuntime } from './build/validate.ts';
 import { type ConfigFiles, readConfigFiles } from './files.ts';
+import type { KnownOption } from './options/index.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
 import { resolveCaConfig } from './build/ca-secrets.ts';
 import { SecretReader, type SecretSources } from './source/secret-reader.ts';
@@ -22,6 +23,15 @@ import {
   translateOldNames,
 } from './source/index.ts';
 import type { TlsCheckContext } from './tls/load.ts';
+
+/** In Consul a zero selects the default of these options. Taken literally, it would fail every request. */
+const ZERO_IS_DEFAULT: ReadonlySet<string> = new Set<KnownOption['key']>([
+  'limits.rpc_rate',
+  'limits.rpc_max_burst',
+  'dns_config.recursor_timeout',
+  'performance.grpc_keepalive_interval',
+  'performance.grpc_keepalive_timeout',
+]);
 
 /** The configuration flags of the command line. */
 export interface LoadRequest {
@@ -127,10 +137,14 @@ function readSources(
     .filter((path) => !secrets.isSecretFile(path) && !path.endsWith('.pem'))
     .map((path) => `skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
   return {
-    values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), own]),
+    values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), withoutDefaultZeros(own)]),
     written: mergeRaw(written),
     warnings: [...flags.warnings, ...skipped, ...warnings],
   };
+}
+
+function withoutDefaultZeros(values: RawConfig): RawConfig {
+  return new Map([...values].filter(([key, value]) => value !== 0 || !ZERO_IS_DEFAULT.has(key)));
 }
 
 function readFormat(written: string): 'hcl' | 'json' | undefined {
