@@ -25,6 +25,7 @@ export interface MemberSnapshotDeps {
 export class MemberSnapshot {
   readonly #path: string;
   readonly #deps: MemberSnapshotDeps;
+  /** The members before the pending changes. Folding copies the list, so it is done once for a batch. */
   #known: KnownMembers;
   #pending: MemberChange[] = [];
   #lines = 0;
@@ -41,13 +42,12 @@ export class MemberSnapshot {
 
   /** The members of the last run, with the changes noted since. */
   get known(): KnownMembers {
-    return this.#known;
+    return foldChanges(this.#pending, this.#known);
   }
 
   note(change: MemberChange): void {
-    if (this.#isClosed || this.#isKnown(change)) return;
+    if (this.#isClosed || (this.#pending.length === 0 && this.#isKnown(change))) return;
     this.#pending.push(change);
-    this.#known = foldChanges([change], this.#known);
     this.#timer ??= this.#deps.clock.setTimer(FLUSH_MS, () => this.flush());
   }
 
@@ -60,6 +60,7 @@ export class MemberSnapshot {
     this.#timer = undefined;
     if (this.#pending.length === 0 && this.#lines < Infinity) return;
     const changes = this.#pending.splice(0);
+    this.#known = foldChanges(changes, this.#known);
     this.#lines += changes.length;
     const isLong = this.#lines > 2 * this.#known.members.size + SPARE_LINES;
     this.#guarded(() => (isLong ? this.#compact() : this.#append(changes)));
