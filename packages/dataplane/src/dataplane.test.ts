@@ -1,5 +1,6 @@
 import { seededRandom } from '@lictor/base';
 import { FakeClock } from '@lictor/base/testing';
+import { Secret } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { runDataplane } from './dataplane.ts';
 import type { DataplaneHost, EnvoyLauncher } from './host.ts';
@@ -26,6 +27,12 @@ describe('a sidecar fails before it connects', () => {
 
   it('when Envoy is missing', async () => {
     await expect(runDataplane(SETTINGS, hostWith(MISSING_ENVOY))).rejects.toThrow('no Envoy here');
+  });
+
+  it('when its token cannot be sent, although it may end with a line break', async () => {
+    const runWith = (token: string) => runDataplane({ ...SETTINGS, staticToken: new Secret(token) }, hostWith(MISSING_ENVOY));
+    await expect(runWith('one\ntwo')).rejects.toThrow(/^the static token contains a character that is not printable ASCII$/);
+    await expect(runWith('one\n')).rejects.toThrow('no Envoy here');
   });
 
   it('when other machines could reach its xDS port', async () => {

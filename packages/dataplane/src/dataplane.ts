@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { LictorError } from '@lictor/protocol/internal';
+import { LictorError, Secret } from '@lictor/protocol/internal';
 import { LogHub, MetricsRegistry } from '@lictor/telemetry';
 import type { BootstrapOptions } from '@lictor/xds/internal';
 import type { DataplaneDeps, Proxies } from './deps.ts';
@@ -30,12 +30,21 @@ interface EnvoyProgram {
  * @throws Error when a file, a port or Envoy cannot be used
  */
 export async function runDataplane(settings: DataplaneSettings, host: DataplaneHost): Promise<number> {
-  const dataplane = createDataplane(settings, host);
+  const dataplane = createDataplane({ ...settings, staticToken: parseToken(settings) }, host);
   try {
     return await run(dataplane, host);
   } finally {
     for (const stop of dataplane.stops.reverse()) await stop();
   }
+}
+
+/** A token from a Kubernetes Secret often ends with a line break. grpc-js would refuse it with an error that quotes the token. */
+function parseToken({ staticToken, credentialType }: DataplaneSettings): Secret {
+  const token = staticToken.reveal().trim();
+  if (credentialType === 'static' && /[^ -~]/.test(token)) {
+    throw new LictorError('invalid-argument', 'the static token contains a character that is not printable ASCII');
+  }
+  return new Secret(token);
 }
 
 function createDataplane(settings: DataplaneSettings, { clock, random, stderr }: DataplaneHost): Dataplane {

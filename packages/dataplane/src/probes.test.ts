@@ -1,3 +1,4 @@
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
@@ -7,12 +8,12 @@ import * as grpc from '@grpc/grpc-js';
 import { FakeClock, freePorts } from '@lictor/base/testing';
 import { createTestCa } from '@lictor/pki/testing';
 import { decodeMessage, encodeMessage } from '@lictor/xds/internal';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { probePages } from './probes.ts';
 import { toBuffer } from './server-client.ts';
 
-function pageOf(probe: object, clock = new FakeClock()): () => Promise<string> {
-  const page = probePages(JSON.stringify({ app: probe }), '127.0.0.1', clock).get('/probes/app')!;
+function pageOf(probe: object, clock = new FakeClock(), host = '127.0.0.1'): () => Promise<string> {
+  const page = probePages(JSON.stringify({ app: probe }), host, clock).get('/probes/app')!;
   return () => page(new AbortController().signal).catch((error: unknown) => String(error));
 }
 
@@ -45,6 +46,19 @@ describe('an HTTP probe', () => {
       response.writeHead(Number(url.slice(1, 4)), { location: url.split('?')[1] || url }).end('secret');
     });
     expect(await pageOf({ httpGet: { port, path } })()).toBe(expected);
+  });
+
+  it.each([
+    ['line ends without CR', 'HTTP/1.1 200 OK\nServer: nc\n\nup\n', 'ok\n'],
+    ['large headers', `HTTP/1.1 200 OK\r\nSet-Cookie: ${'a'.repeat(20_000)}\r\n\r\n`, 'ok\n'],
+    [
+      'an upgrade',
+      'HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: a\r\n\r\n',
+      'Error: the application has answered with status 101',
+    ],
+  ])('judges an answer with %s as the kubelet does', async (_name, answer, expected) => {
+    const port = await listen(({ socket }) => socket.end(answer));
+    expect(await pageOf({ httpGet: { port } })()).toBe(expected);
   });
 
   it('accepts any certificate', async () => {
@@ -86,6 +100,8 @@ it('a gRPC probe succeeds when its service is serving', async () => {
     'Error: the application has answered with NOT_SERVING',
     'Error: the probe has failed with NOT_FOUND',
   ]);
+  using _getaddrinfo = vi.spyOn(dns.promises, 'lookup').mockRejectedValue(new Error('the resolver is down'));
+  expect(await pageOf({ grpc: { port } }, new FakeClock(), 'localhost')()).toBe('ok\n');
 });
 
 it.each([

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { connect } from 'node:net';
+import { connect, isIP } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { type Clock, isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
 import { lookupWith, type Page, resolveHostNow, Unavailable } from '@lictor/base/system';
@@ -33,6 +33,7 @@ type Probe = schema.Infer<typeof probe>;
 const DEFAULT_TIMEOUT_SECONDS = 1;
 const MAX_REQUESTS = 10;
 const MAX_BODY_BYTES = 10 * 1024;
+const MAX_HEADER_BYTES = 10 * 1024 * 1024;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
 const DEFAULT_HEADERS = { 'user-agent': ['kube-probe/1'], accept: ['*/*'] };
 /** The kubelet does not verify the application's certificate. */
@@ -70,7 +71,7 @@ async function runProbe({ httpGet: http, tcpSocket, grpc: health, timeoutSeconds
   try {
     if (http !== undefined) await probeHttp({ ...http, host: http.host || host }, signal);
     if (tcpSocket !== undefined) await probeTcp(tcpSocket.host || host, tcpSocket.port, signal);
-    if (health !== undefined) await probeGrpc(joinHostPort(host, health.port), health.service, signal);
+    if (health !== undefined) await probeGrpc(host, health.port, health.service, signal);
     return 'ok\n';
   } catch (error) {
     if (error instanceof Unavailable) throw error;
@@ -100,11 +101,19 @@ async function probeHttp(
       ...(isTls && UNVERIFIED.optionsFor(url.hostname)),
       headers,
       agent: false,
+      maxHeaderSize: MAX_HEADER_BYTES,
+      // The kubelet accepts lines that end without CR. Nothing can be smuggled, because the connection carries only this response.
+      insecureHTTPParser: true,
       lookup: lookupWith(resolveHostNow),
       signal,
     };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      (isTls ? httpsRequest : httpRequest)(url, options, resolve).on('error', reject).end();
+      const request = (isTls ? httpsRequest : httpRequest)(url, options, resolve).on('error', reject).end();
+      // Without this listener Node reports neither a response nor an error, and all later probes would wait for this one.
+      request.on('upgrade', (_response, socket) => {
+        socket.destroy();
+        reject(new Unavailable('the application has answered with status 101'));
+      });
     });
     await discardBody(response);
     const {
@@ -125,13 +134,26 @@ async function discardBody(response: IncomingMessage): Promise<void> {
   for await (const chunk of response as AsyncIterable<Buffer>) if ((bytes += chunk.length) >= MAX_BODY_BYTES) return;
 }
 
-async function probeTcp(host: string, port: number, signal: AbortSignal): Promise<void> {
+/** Returns the IP address that has accepted the connection. */
+async function probeTcp(host: string, port: number, signal: AbortSignal): Promise<string> {
   const socket = connect({ host, port, lookup: lookupWith(resolveHostNow) });
-  await once(socket, 'connect', { signal }).finally(() => socket.destroy());
+  try {
+    await once(socket, 'connect', { signal });
+    return socket.remoteAddress ?? host;
+  } finally {
+    socket.destroy();
+  }
 }
 
-async function probeGrpc(address: string, service: string, signal: AbortSignal): Promise<void> {
-  const options = { 'grpc.enable_http_proxy': 0, 'grpc.use_local_subchannel_pool': 1, 'grpc.primary_user_agent': 'kube-probe/1' };
+async function probeGrpc(host: string, port: number, service: string, signal: AbortSignal): Promise<void> {
+  // Given a name, grpc-js would wait in Node's queue for getaddrinfo.
+  const address = joinHostPort(isIP(host) === 0 ? await probeTcp(host, port, signal) : host, port);
+  const options = {
+    'grpc.default_authority': joinHostPort(host, port),
+    'grpc.enable_http_proxy': 0,
+    'grpc.use_local_subchannel_pool': 1,
+    'grpc.primary_user_agent': 'kube-probe/1',
+  };
   const client = new grpc.Client(address, grpc.credentials.createInsecure(), options);
   const answer = await new Promise<Uint8Array>((resolve, reject) => {
     const request = encodeMessage('grpc.health.v1.HealthCheckRequest', { service });
