@@ -1,7 +1,9 @@
-// Measures the memory of an entry in a client agent's cache: `node --conditions=lictor-source packages/testing/scripts/cache-memory.ts [entries]`.
+// Measures the cost of an idle entry in a client agent's cache: `node --conditions=lictor-source packages/testing/scripts/cache-memory.ts [entries] [minutes]`.
 // A client reads the cached health of many services with one instance and one check each. Its heap is compared before and after.
+// Its RPCs are then counted while nothing reads the entries, by default for longer than any blocking query lasts.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { atMostAtATime } from '@lictor/base';
 import { until } from '@lictor/test-kit';
 import { planAgents } from '../src/cluster/agent-config.ts';
@@ -9,6 +11,7 @@ import { AgentProcess, createFolder } from '../src/processes/agent-process.ts';
 import { probeEnvironment } from '../src/soak/recorder.ts';
 
 const entries = Number(process.argv[2] ?? 5000);
+const idleMinutes = Number(process.argv[3] ?? 12);
 const AT_ONCE = 50;
 /** The probe collects garbage and reports every ten seconds. After this many reports, all present garbage is collected. */
 const LOOKS = 3;
@@ -26,6 +29,13 @@ async function heapBytes(folder: string, { pid }: AgentProcess): Promise<number>
     text = await until(async () => ((await read()) === before ? undefined : read()), 'the client tells of its heap');
   }
   return (JSON.parse(text) as { heapBytes: number }).heapBytes;
+}
+
+/** Returns the counts of all RPCs of the agent, and of its cache's fetches. */
+async function countCalls({ httpAddress }: AgentProcess): Promise<{ readonly rpcs: number; readonly fetches: number }> {
+  const page = await (await fetch(`${httpAddress}/v1/agent/metrics?format=prometheus`)).text();
+  const counter = (name: string): number => Number(new RegExp(`^consul_${name} (.+)`, 'm').exec(page)?.[1]);
+  return { rpcs: counter('client_rpc'), fetches: counter('cache_fetch_success') + counter('cache_fetch_error') };
 }
 
 await using stack = new AsyncDisposableStack();
@@ -49,9 +59,15 @@ const rssBefore = client.stats().rssBytes;
 await all(entries, (at) => client.client.health.service(`service-${at}`, { cached: true }));
 const [heapAfter, serverAfter] = await Promise.all([heapBytes(folder, client), heapBytes(folder, server)]);
 const hits = (await client.client.health.service(`service-${entries - 1}`, { cached: true })).meta.cacheHit;
-const each = (bytes: number): string => `${(bytes / 1024 / entries).toFixed(1)} KiB`;
+const each = (bytes: number): string => `${Math.round(bytes / entries)} bytes`;
 process.stdout.write(
   `${entries} entries (the last is ${hits ? 'a hit' : 'a miss'}): ${each(heapAfter - heapBefore)} of heap and buffers each, ` +
     `${each(client.stats().rssBytes - rssBefore)} of resident memory; ` +
-    `on the server ${each(serverAfter - serverBefore)} for the query behind each\n`,
+    `on the server ${each(serverAfter - serverBefore)} for the subscription behind each\n`,
 );
+
+const callsBefore = await countCalls(client);
+await setTimeout(idleMinutes * 60_000);
+const callsAfter = await countCalls(client);
+const hourly = (name: keyof typeof callsAfter): number => Math.round(((callsAfter[name] - callsBefore[name]) * 60) / idleMinutes);
+process.stdout.write(`per idle hour: ${hourly('fetches')} fetches of all entries, and ${hourly('rpcs')} RPCs of the whole agent\n`);
