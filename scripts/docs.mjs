@@ -3,4 +3,4 @@ import { join } from 'node:path';
 import { handOver, install, pinnedNode, ROOT } from './lib/runtime.mjs';
 
 install();
-handOver(pinnedNode(), [join(ROOT, 'site', 'src', 'main.ts'), ...process.argv.slice(2)]);
+handOver(pinnedNode(), ['--disable-warning=ExperimentalWarning', join(ROOT, 'site', 'src', 'main.ts'), ...process.argv.slice(2)]);

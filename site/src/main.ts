@@ -2,10 +2,10 @@ import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build, serve, type UserConfig } from '@rspress/core';
-import { routeOf, writeContent } from './content.ts';
+import { writeContent } from './content.ts';
 import { findBrokenLinks, findReachable } from './links.ts';
 import { isPage } from './markdown.ts';
-import { SEARCH_TAGS, writeSearchIndex } from './search.ts';
+import { SEARCH_TAGS, writeSearch } from './search.ts';
 import { createSidebar } from './sidebar.ts';
 
 const SITE = resolve(import.meta.dirname, '..');
@@ -33,8 +33,7 @@ cpSync(join(ROOT, 'packages/ui/src/styles/icon.svg'), join(CONTENT, 'public', 'i
 process.chdir(SITE);
 process.env['NODE_ENV'] = 'production';
 await build({ docDirectory: CONTENT, config: createConfig() });
-const routes = pages.map((page) => routeOf(page));
-await writeSearchIndex(OUT, routes);
+await writeSearch(ROOT, pages, OUT);
 process.stdout.write(`The site is in ${OUT}\n`);
 if (options.serve) await serve({ config: createConfig(), host: '127.0.0.1' });
 

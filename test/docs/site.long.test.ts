@@ -43,6 +43,16 @@ describe.skipIf(findChromium() === undefined)('the site of the manual, below a p
     await tab.sees(/\{\{ ?GetPrivateIP/);
   });
 
+  it('finds the answer to a whole question', async () => {
+    await tab
+      .button(/Search/)
+      .first()
+      .click();
+    await tab.page.getByRole('searchbox').fill('Which ports do I need to open in my firewall?');
+    await tab.page.getByRole('link', { name: 'Going to production › Ports' }).click();
+    await tab.page.waitForURL('**/manual/docs/production.html#ports');
+  });
+
   it('finds a section by words in any order', async () => {
     await tab
       .button(/Search/)
