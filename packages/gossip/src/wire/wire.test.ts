@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { Unpackr } from 'msgpackr';
+import { Unpackr } from 'msgpackr/unpack';
 import { describe, expect, it } from 'vitest';
 import { GossipError } from '../errors.ts';
 import type { AliveMessage, MemberRecord, Message, StreamMessage } from '../swim/index.ts';

@@ -3,6 +3,7 @@
  *
  * 1. Values are plain msgpack maps: msgpackr's records would need the context of earlier values to decode.
  * 2. Decoded byte strings are copies, so that a stored value does not keep the buffer of a whole batch or frame alive.
+ * 3. `toJSON` is an ordinary key, because a service or a metadata key can have that name.
  *
  * Import `Packr` from `msgpackr/pack`: the main entry has a native string extractor, whose strings are slices of the whole input (12 MiB for
  * 20,000 instances).
@@ -14,4 +15,5 @@ export const MSGPACK_OPTIONS = {
   structuredClone: false,
   bundleStrings: false,
   copyBuffers: true,
+  useToJSON: false,
 } as const;

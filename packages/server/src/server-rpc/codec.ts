@@ -15,7 +15,7 @@ import { checkMsgpack, MAX_ENTRY_DEPTH } from '../msgpack/measure.ts';
 import { Body } from './body.ts';
 import { encodeSteps, needsSteps } from './encode-steps.ts';
 import { MAX_DEPTH, MAX_VALUES, VIEWED_BYTES } from './limits.ts';
-import { packr, viewingPackr } from './msgpack.ts';
+import { pack, packr, viewingPackr } from './msgpack.ts';
 import { invalidFrame } from './record.ts';
 
 export interface DecodedRequest {
@@ -44,22 +44,26 @@ export function encodeRequest(
   { token, datacenter, query, wantsUpdates }: CallOptions,
 ): Uint8Array | Body {
   if (method.length > MAX_METHOD_LENGTH) throw new UnknownMethodError(method);
-  // A callee that cannot decode a request ends the stream with all its calls, and released ones decode only this many levels.
-  if (isDeeperThan(request, MAX_ENTRY_DEPTH - 1)) throw new LictorError('invalid-argument', 'a value is nested too deeply');
+  requireDecodable(request, MAX_ENTRY_DEPTH - 1);
   // The request for updates is a member of the query, where earlier releases ignore it.
   const rest = [
     token === undefined ? null : token.reveal(),
     datacenter ?? '',
     wantsUpdates === true ? { ...query, wantsUpdates } : (query ?? null),
   ];
-  if (!needsSteps(request)) return packr.pack([method, request, ...rest]);
+  if (!needsSteps(request)) return pack([method, request, ...rest]);
   const pieces = runToEnd(encodeSteps(request, Infinity));
-  return new Body([Buffer.of(REQUEST_HEAD), packr.pack(method), ...pieces, ...rest.map((each) => packr.pack(each))]);
+  return new Body([Buffer.of(REQUEST_HEAD), pack(method), ...pieces, ...rest.map((each) => pack(each))]);
 }
 
-function isDeeperThan(value: unknown, levels: number): boolean {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false;
-  return Object.values(value).some((child) => levels === 0 || isDeeperThan(child, levels - 1));
+/** A callee that cannot decode a request ends the stream with all its calls. Released ones decode only the levels of a log entry. */
+function requireDecodable(value: unknown, levels: number): void {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
+  if (Object.hasOwn(value, '__proto__')) throw new LictorError('invalid-argument', 'the key "__proto__" is refused');
+  for (const child of Object.values(value)) {
+    if (levels === 0) throw new LictorError('invalid-argument', 'a value is nested too deeply');
+    requireDecodable(child, levels - 1);
+  }
 }
 
 /** The method of a request or of its first part; undefined when the bytes are not a request. */
@@ -87,7 +91,7 @@ export function toRequest(decoded: unknown): DecodedRequest {
 
 /** Encodes a value in one step. `needsSteps` tells which ones take too long for that. */
 export function encodeValue(value: unknown): Uint8Array {
-  return packr.pack(value);
+  return pack(value);
 }
 
 /**
@@ -101,7 +105,7 @@ export function decodeValue(body: Uint8Array): unknown {
 }
 
 export function encodeError({ code, message }: LictorError): Uint8Array {
-  return packr.pack([code, message]);
+  return pack([code, message]);
 }
 
 /** @throws LictorError `invalid-argument` when the bytes are not an error */

@@ -1,7 +1,7 @@
 import type { Steps } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import { MAX_DEPTH } from './limits.ts';
-import { packr } from './msgpack.ts';
+import { pack } from './msgpack.ts';
 
 /** About how many bytes are encoded in one step. Longer byte strings are not copied. */
 export const STEP_BYTES = 32 * 1024;
@@ -21,7 +21,7 @@ export function needsSteps(value: unknown, stepBytes = STEP_BYTES): boolean {
 }
 
 /**
- * Encodes a value as msgpack in steps, each of which makes pieces of bounded size. Apart from the size of heads the bytes are those of `packr`.
+ * Encodes a value as msgpack in steps, each of which makes pieces of bounded size. Apart from the size of heads the bytes are those of `pack`.
  * Long byte strings are not copied: they must not change until they are sent, and the rest of the value not until the last step.
  * @throws LictorError `too-large` when the pieces have more than `maxBytes`
  */
@@ -54,7 +54,7 @@ function* encodeInto(pieces: Pieces, value: unknown, stepBytes: number, depth: n
     pieces.add(value);
   } else if (Array.isArray(value)) yield* encodeList(pieces, value, stepBytes, depth);
   else if (isPlainObject(value)) yield* encodeMap(pieces, value, stepBytes, depth);
-  else pieces.add(packr.pack(value));
+  else pieces.add(pack(value));
   yield;
 }
 
@@ -67,7 +67,7 @@ function* encodeList(pieces: Pieces, list: readonly unknown[], stepBytes: number
     const item = list[position];
     const bytes = estimateBytes(item, stepBytes, depth);
     if (runBytes + bytes > stepBytes && run.length > 0) {
-      pieces.add(withoutHead(packr.pack(run)));
+      pieces.add(withoutHead(pack(run)));
       run = [];
       runBytes = 0;
       yield;
@@ -78,16 +78,17 @@ function* encodeList(pieces: Pieces, list: readonly unknown[], stepBytes: number
       runBytes += bytes;
     }
   }
-  if (run.length > 0) pieces.add(withoutHead(packr.pack(run)));
+  if (run.length > 0) pieces.add(withoutHead(pack(run)));
 }
 
 function* encodeMap(pieces: Pieces, map: Readonly<Record<string, unknown>>, stepBytes: number, depth: number): Steps<void> {
-  const keys = Object.keys(map).filter((key) => map[key] !== undefined);
+  // A name in the catalog can be `__proto__`, and a caller that reads that key ends the stream with all its calls.
+  const keys = Object.keys(map).filter((key) => map[key] !== undefined && key !== '__proto__');
   pieces.add(head32(MAP_32, keys.length));
   let run: Record<string, unknown> = {};
   let runBytes = 0;
   const flush = (): void => {
-    if (runBytes > 0) pieces.add(withoutHead(packr.pack(run)));
+    if (runBytes > 0) pieces.add(withoutHead(pack(run)));
     run = {};
     runBytes = 0;
   };
@@ -98,10 +99,9 @@ function* encodeMap(pieces: Pieces, map: Readonly<Record<string, unknown>>, step
       flush();
       yield;
     }
-    // Assigning `__proto__` would set the prototype of `run` instead of a key.
-    if (bytes > stepBytes || key === '__proto__') {
+    if (bytes > stepBytes) {
       flush();
-      pieces.add(packr.pack(key));
+      pieces.add(pack(key));
       yield* encodeInto(pieces, value, stepBytes, depth + 1);
     } else {
       run[key] = value;
@@ -123,6 +123,8 @@ function estimateBytes(value: unknown, enough: number, depth: number): number {
       bytes += estimateBytes(value[position], enough - bytes, depth + 1);
   } else if (isPlainObject(value)) {
     for (const key in value) {
+      // Only `encodeMap` leaves this key out.
+      if (key === '__proto__') return Infinity;
       bytes += key.length + estimateBytes(value[key], enough - bytes, depth + 1);
       if (bytes > enough) return bytes;
     }

@@ -244,3 +244,22 @@ async function freeAddress(): Promise<string> {
   if (address === null || typeof address === 'string') throw new Error('no address');
   return `127.0.0.1:${address.port}`;
 }
+
+describe('an unusual name', () => {
+  const keyedBy = (name: string): unknown => Object.setPrototypeOf({ web: [1], [name]: [2] }, null);
+
+  it.each(['toJSON', 'constructor', `\ufeff${'x'.repeat(70)}`])('%j crosses the stream in both directions', async (name) => {
+    const { call } = await start(async ({ request }) => [request, keyedBy(name)]);
+    expect(await call(keyedBy(name))).toEqual([keyedBy(name), keyedBy(name)]);
+  });
+
+  it('__proto__ fails only its own request, and is left out of a reply', async () => {
+    const { handler, arrived, answer } = gate();
+    const { call } = await start(handler);
+    const other = call({});
+    await arrived(1);
+    await expect(call({ nodeMeta: keyedBy('__proto__') })).rejects.toMatchObject({ code: 'invalid-argument' });
+    answer(0, { value: [keyedBy('__proto__')] });
+    expect(await other).toEqual({ value: [{ web: [1] }] });
+  });
+});
