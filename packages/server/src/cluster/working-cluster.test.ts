@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom, shuffled } from '@lictor/base';
@@ -50,6 +50,17 @@ describe('peers.json', { timeout: volume(60_000, 600_000) }, () => {
       expect(await readdir(join(folder, server.name, 'raft'))).toContain('peers.json.ignored');
       await writeToAll();
     }
+  });
+
+  it('that a server had before it joined does not take effect when all servers restart', async () => {
+    const before = clusterIds();
+    await mkdir(join(folder, 'd', 'raft'), { recursive: true });
+    await writeFile(join(folder, 'd', 'raft', 'peers.json'), JSON.stringify([{ id: 'd', address: '127.0.0.1:8300' }]));
+    const { config } = await cluster.add('d', { nodeId: 'd', dataDir: join(folder, 'd') });
+    await writeToAll();
+    await cluster.stopAll();
+    await cluster.start(config);
+    expect(clusterIds()).toEqual(before);
   });
 
   it('gives stopped servers one new cluster, however it is spelled and however late a server starts', async () => {

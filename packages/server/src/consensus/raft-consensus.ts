@@ -30,6 +30,7 @@ import { type AppliedCommand, RaftStateMachine } from './state-machine.ts';
 import { configurationOf, statsOf } from './status.ts';
 import { StorageWatch } from './storage-watch.ts';
 import { discardIncompleteBootstrap, type RaftStorage } from './storage.ts';
+import { ignorePeersFile, type StrayPeersDeps, watchStrayPeers } from './stray-peers.ts';
 import type { Applied, Consensus, ResourceGuard } from './types.ts';
 
 export interface RaftConsensusDeps extends Pick<RecoverDeps, 'isClusterWorking'> {
@@ -70,6 +71,9 @@ export class RaftConsensus implements Consensus {
   readonly #machine: RaftStateMachine;
   readonly #directory: RaftDirectory | undefined;
   readonly #lastSeen: LastSeen | undefined;
+  /** Undefined without a data directory, into which an operator could put a `peers.json`. */
+  readonly #strayPeers: StrayPeersDeps | undefined;
+  readonly #stopped = new AbortController();
   readonly #nodeOptions: NodeOptions;
   readonly #leadership = new Leadership(() => this.#barrier());
   readonly #recovery: LogRecovery;
@@ -98,6 +102,7 @@ export class RaftConsensus implements Consensus {
     this.#directory = deps.storage.files === null ? undefined : new RaftDirectory(deps.storage.files, config.nodeId);
     fsm.store.onCommit(() => this.#protectLog());
     this.#lastSeen = deps.storage.dataDir && new LastSeen(config.rejoinAgeMaxMs, { ...deps, files: deps.storage.dataDir });
+    this.#strayPeers = deps.storage.dataDir && this.#directory && { directory: this.#directory, logger: deps.logger };
     this.logHolders = new KnownLogHolders(deps.storage.files, deps.logger);
     this.disk = new StorageWatch(deps.storage, deps.clock, (error) => this.#recovery.fail(error));
     this.#recovery = new LogRecovery({
@@ -125,6 +130,9 @@ export class RaftConsensus implements Consensus {
       this.#recovery.fail(LictorError.from(thrown));
     });
     this.#lastSeen?.start();
+    const { clock, isClusterWorking } = this.#deps;
+    const hasQuorum = (): Promise<boolean> => isClusterWorking(this.#clusterId, this.#started?.status().membership ?? EMPTY_MEMBERSHIP);
+    if (this.#strayPeers !== undefined) void watchStrayPeers({ ...this.#strayPeers, clock, hasQuorum }, this.#stopped.signal);
   }
 
   async #open(): Promise<void> {
@@ -137,6 +145,7 @@ export class RaftConsensus implements Consensus {
         return;
       }
       await discardIncompleteBootstrap(storage.log);
+      if (this.#strayPeers !== undefined) await ignorePeersFile('this server has no log to recover', this.#strayPeers);
       if (this.#config.isBootstrap) {
         await this.#bootstrap(randomUuid(random), [{ id: this.#config.nodeId, address: this.#config.rpcAddress }]);
       }
@@ -204,6 +213,7 @@ export class RaftConsensus implements Consensus {
   }
 
   async stop(): Promise<void> {
+    this.#stopped.abort();
     this.#leadership.close();
     await this.#recovery.stop();
     await this.logHolders.flushed();

@@ -14,9 +14,9 @@ import {
 import { digestPeers, parsePeers, PEERS_FILE } from './peers-file.ts';
 import type { Identity, RaftDirectory } from './raft-directory.ts';
 import type { RaftStateMachine } from './state-machine.ts';
+import { HAS_QUORUM, ignorePeersFile } from './stray-peers.ts';
 
 const DONE = `${PEERS_FILE}.applied`;
-const IGNORED = `${PEERS_FILE}.ignored`;
 /** Marks a recovery that has begun to change the stored data, so that the start after a crash completes it. */
 const PENDING = 'pending';
 const SLICE = 256;
@@ -60,8 +60,7 @@ export async function recoverPeers(identity: Identity, deps: RecoverDeps): Promi
     return identity.clusterId;
   }
   if (identity.recovery !== PENDING && (await deps.isClusterWorking(identity.clusterId, current))) {
-    await directory.rename(PEERS_FILE, IGNORED);
-    logger.error('ignored peers.json, because the cluster still has a quorum: stop all servers before a recovery', { kept_as: IGNORED });
+    await ignorePeersFile(HAS_QUORUM, deps);
     return identity.clusterId;
   }
   if (latest !== undefined) await machine.restore(latest.state());
