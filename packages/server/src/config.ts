@@ -1,3 +1,4 @@
+import { joinHostPort } from '@lictor/base';
 import { DEFAULT_LEADER_CONFIG, type LeaderConfig } from './leader/leader.ts';
 
 /**
@@ -15,5 +16,12 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = { ...DEFAULT_LEADER_CONFIG, d
 /** Completes a configuration with the defaults. Unknown keys are left out, so a caller may pass all settings of an agent. */
 export function createServerConfig(overrides: Partial<ServerConfig> = {}): ServerConfig {
   const own = Object.entries(overrides).filter(([name, value]) => name in DEFAULT_SERVER_CONFIG && value !== undefined);
-  return Object.freeze({ ...DEFAULT_SERVER_CONFIG, ...Object.fromEntries(own) });
+  return Object.freeze({ ...DEFAULT_SERVER_CONFIG, ...networkDefaults(overrides), ...Object.fromEntries(own) });
+}
+
+/** The defaults of a single server would make each server of a cluster bootstrap alone, and announce the same address. */
+function networkDefaults({ network, isReadReplica }: Partial<ServerConfig>): Partial<ServerConfig> {
+  if (!network || (network.bootstrapExpect <= 1 && isReadReplica !== true)) return {};
+  const isWildcard = ['', '0.0.0.0', '::'].includes(network.rpcHost);
+  return { isBootstrap: false, rpcAddress: joinHostPort(isWildcard ? '127.0.0.1' : network.rpcHost, network.rpcPort) };
 }

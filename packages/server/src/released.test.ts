@@ -1,6 +1,8 @@
 import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
-import { FakeClock } from '@lictor/base/testing';
+import { systemRandom } from '@lictor/base/system';
+import { FakeClock, freePorts, SteadyClock } from '@lictor/base/testing';
 import { allowAll } from '@lictor/mesh/internal';
+import { until } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { DEFAULT_ACL_CONFIG } from './acl/config.ts';
 import type { NodeMember } from './cluster/directory.ts';
@@ -41,6 +43,22 @@ describe('a directory of nodes, as programs gave it to a server before there wer
 });
 
 describe('createServerConfig', () => {
+  it('makes servers that expect each other form one cluster', async () => {
+    const ports = await freePorts(3);
+    const candidates = { addresses: () => ports.map((port) => `127.0.0.1:${port}`), onChange: () => () => undefined };
+    const deps = { clock: new SteadyClock(), random: systemRandom, logger: silentLogger, metrics: silentMetrics, candidates };
+    const timing = { serverHeartbeatIntervalMs: 100, raftTiming: { heartbeatMs: 40, electionTimeoutMs: 400, leaseMs: 200 } };
+    const servers = ports.map((rpcPort) => {
+      const network = { rpcHost: '127.0.0.1', rpcPort, bootstrapExpect: 3, tls: null };
+      const server = createServer(createServerConfig({ nodeName: `s${rpcPort}`, nodeId: `n${rpcPort}`, network, ...timing }), deps);
+      onTestFinished(() => server.stop());
+      return server;
+    });
+    await Promise.all(servers.map((server) => server.start()));
+    await until(() => servers.every(({ consensus }) => consensus.leaderAddress !== ''));
+    expect(servers.map(({ consensus }) => consensus.configuration().Servers.length)).toEqual([3, 3, 3]);
+  });
+
   it('takes the interval of heartbeats under its first name, too', () => {
     expect(createServerConfig({ greetEveryMs: 50 }).serverHeartbeatIntervalMs).toBe(50);
     expect(createServerConfig({ greetEveryMs: 50, serverHeartbeatIntervalMs: 70 }).serverHeartbeatIntervalMs).toBe(70);

@@ -48,8 +48,8 @@ export interface NetworkConfig {
   /** The TCP port to bind. */
   readonly rpcPort: number;
   /**
-   * The number of servers that must be alive before they bootstrap a cluster (`bootstrap_expect`). With 0 the server only joins an existing
-   * cluster.
+   * The number of servers that must be alive before they bootstrap a cluster (`bootstrap_expect`). With 0 and `isBootstrap: false`, the
+   * server only joins an existing cluster.
    */
   readonly bootstrapExpect: number;
   /**

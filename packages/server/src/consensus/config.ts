@@ -16,9 +16,15 @@ export interface SnapshotLimits {
 export interface RaftConsensusConfig extends SnapshotLimits {
   /** The UUID by which Raft identifies this server. It must be set, and stay the same as long as the data directory does. */
   readonly nodeId: string;
-  /** The `ip:port` at which other servers reach this one. Default: `127.0.0.1:8300`. */
+  /**
+   * The `ip:port` at which other servers reach this one. Default: `127.0.0.1:8300`, or the address of `network` for a server that expects
+   * others. A server that listens on all addresses must set it.
+   */
   readonly rpcAddress: string;
-  /** Whether a server that belongs to no cluster bootstraps one with itself as the only voter. Default: true. */
+  /**
+   * Whether a server that belongs to no cluster bootstraps one with itself as the only voter. Default: true, except for a read replica and
+   * with a `network.bootstrapExpect` above 1.
+   */
   readonly isBootstrap: boolean;
   /** Whether this server asks the leader not to give it a vote (`read_replica`). Default: false. */
   readonly isReadReplica: boolean;
