@@ -70,15 +70,24 @@ describe('autopilot on the leader', () => {
     cluster.autopilot.close();
   });
 
-  it('retries a failed change in the next round, and makes no later change before', async () => {
+  it('retries a failed change in the next round, and still tries the later ones', async () => {
     const cluster = await leading();
     cluster.refusal = new Error('membership change under way');
     cluster.setDirectory({ ...THREE, b: { status: 'left' }, c: { status: 'left' } });
     await cluster.clock.advance(0);
-    expect(cluster.changes).toEqual(['remove b']);
+    expect(cluster.changes).toEqual(['remove b', 'remove c']);
     cluster.refusal = undefined;
     await cluster.clock.advance(10_000);
-    expect(cluster.changes).toEqual(['remove b', 'remove b', 'remove c']);
+    expect(cluster.changes).toEqual(['remove b', 'remove c', 'remove b', 'remove c']);
+    cluster.autopilot.close();
+  });
+
+  it('does not add a server at the address of one that it could not remove', async () => {
+    const cluster = await leading();
+    cluster.refusal = new Error('too few voters have answered');
+    cluster.setDirectory({ ...THREE, c: { status: 'left' }, d: { role: 'none', address: 'c:1' }, e: { role: 'none' } });
+    await cluster.clock.advance(0);
+    expect(cluster.changes).toEqual(['remove c', 'set e e:1 non-voter']);
     cluster.autopilot.close();
   });
 

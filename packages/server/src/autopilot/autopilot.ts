@@ -170,18 +170,19 @@ export class Autopilot implements LeaderTask {
     }
   }
 
-  /** Makes the changes in order. After a failure the rest waits for the next round, which looks at the membership anew. */
+  /** Makes the changes in order. One that fails is retried in the next round, and holds up only a new server that needs its address. */
   async #makeChanges(): Promise<void> {
     const own = this.#generation;
     const isCurrent = (): boolean => this.#isLeading && this.#generation === own && this.#deps.consensus.isLeader;
     if (!isCurrent()) return;
     for (const change of decideChanges(this.#assess())) {
       if (!isCurrent()) return;
+      const { Servers } = this.#deps.consensus.configuration();
+      if (change.kind === 'add' && Servers.some(({ Address }) => Address === change.address)) continue;
       try {
         await makeChange(change, this.#deps);
       } catch (error) {
         this.#deps.logger.error('changing the Raft membership failed', { ...change, error });
-        return;
       }
     }
   }
