@@ -14,6 +14,7 @@ import { AclResolver } from './acl/resolver.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { type MemberPool, poolOfServers, type ServerDirectory } from './cluster/directory.ts';
 import type { ServerCandidates } from './cluster/discovery.ts';
+import { followForcedLeaves } from './cluster/forced-leaves.ts';
 import type { ClusterNetwork, RouteTo } from './cluster/network.ts';
 import { UsageReporter } from './cluster/usage-reporter.ts';
 import type { ServerConfig } from './config.ts';
@@ -216,10 +217,12 @@ export function createServer(config: ServerConfig, given: ServerDeps): Server {
   const usage = new UsageReporter(config.datacenter, { ...ports, store, consensus, pool });
 
   let opened = Promise.resolve();
+  let stopFollowingLeaves = (): void => undefined;
   const open = async (): Promise<void> => {
     if (config.autoConfigAuthorization) await validate();
     await consensus.start();
     await cluster.join(consensus, () => leader.featureLevel.required);
+    stopFollowingLeaves = followForcedLeaves(pool, cluster.directory);
     traffic.start();
     resources.start();
   };
@@ -247,6 +250,7 @@ export function createServer(config: ServerConfig, given: ServerDeps): Server {
       // A start in progress must finish first. Otherwise it would open the port after the stop, and wait for leadership forever.
       await opened.catch(() => undefined);
       dispatcher.close(new LictorError('unavailable', 'server is shutting down'));
+      stopFollowingLeaves();
       taps.stop();
       resolver?.stop();
       await cluster.drain(consensus);

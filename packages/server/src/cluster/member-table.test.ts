@@ -95,3 +95,15 @@ describe('years of replacing servers', () => {
     expect(table.addresses()).toEqual([]);
   });
 });
+
+describe('a server that was forced to leave while it was cut off', () => {
+  it('is alive again without a restart', () => {
+    const [other, cutOff] = [new MemberTable(record('a')), new MemberTable(record('b'))];
+    exchange(cutOff, other);
+    other.updateStatuses(10_000);
+    other.forceLeave('b');
+    exchange(cutOff, other);
+    exchange(cutOff, other);
+    expect(other.aliveIds()).toEqual(['a', 'b']);
+  });
+});

@@ -136,10 +136,12 @@ export class MemberTable {
 
   /**
    * Raises this server's incarnation above the one that another server has recorded for it. An earlier run has the higher number when the
-   * clock has gone back since, and the other servers would then ignore the heartbeats of this run.
+   * clock has gone back since, and the other servers would then ignore the heartbeats of this run. They would also ignore those of a
+   * server that was forced to leave while it was cut off.
    */
-  #raiseIncarnation({ incarnation }: MemberRecord): void {
-    if (incarnation > this.#self.incarnation && incarnation < Number.MAX_SAFE_INTEGER) {
+  #raiseIncarnation({ incarnation, hasLeft }: MemberRecord): void {
+    const isForcedOut = hasLeft && !this.#self.hasLeft && incarnation === this.#self.incarnation;
+    if ((isForcedOut || incarnation > this.#self.incarnation) && incarnation < Number.MAX_SAFE_INTEGER) {
       this.#self = { ...this.#self, incarnation: incarnation + 1 };
     }
   }

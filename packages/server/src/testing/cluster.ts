@@ -5,7 +5,7 @@ import type { RpcReply } from '@lictor/protocol/internal';
 import { until } from '@lictor/test-kit';
 import type { NetworkConfig } from '../cluster/config.ts';
 import { createServerConfig, type ServerConfig } from '../config.ts';
-import { createServer, type Server } from '../server.ts';
+import { createServer, type Server, type ServerDeps } from '../server.ts';
 
 export interface Member {
   readonly name: string;
@@ -23,10 +23,12 @@ export class TestCluster {
   readonly members = new Map<string, Member>();
   readonly #overrides: Partial<ServerConfig>;
   readonly #network: Partial<NetworkConfig>;
+  readonly #deps: Partial<ServerDeps>;
   readonly #addresses: string[] = [];
   readonly #clock = new SteadyClock();
 
-  constructor(overrides: Partial<ServerConfig> = {}, network: Partial<NetworkConfig> = {}) {
+  constructor(overrides: Partial<ServerConfig> = {}, network: Partial<NetworkConfig> = {}, deps: Partial<ServerDeps> = {}) {
+    this.#deps = deps;
     this.#overrides = overrides;
     this.#network = network;
   }
@@ -64,7 +66,7 @@ export class TestCluster {
       incrCounter: (name, value = 1) => void metrics.set(name, (metrics.get(name) ?? 0) + value),
       setGauge: (name, value) => void metrics.set(name, value),
     };
-    const deps = { clock: this.#clock, random: systemRandom, logger: silentLogger, metrics: recording, candidates };
+    const deps = { clock: this.#clock, random: systemRandom, logger: silentLogger, metrics: recording, candidates, ...this.#deps };
     const member = { name: config.nodeName, config, metrics, server: createServer(config, deps) };
     await member.server.start();
     this.members.set(member.name, member);
