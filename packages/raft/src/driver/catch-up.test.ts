@@ -64,6 +64,20 @@ describe('a follower that returns', () => {
     expect(cluster.network.snapshotsSent).toBe(1);
   });
 
+  it.each(['damaged', 'deleted'])('gets a new snapshot when the leader’s file was %s', async (fate) => {
+    const { leader, slow } = await startWithOutage();
+    for (let round = 0; round < 2; round++) {
+      await write(leader, 20);
+      await cluster.during(cluster.node(leader).snapshot());
+    }
+    const { files } = cluster.member(leader);
+    if (fate === 'damaged') files.flip([...files.files.keys()].sort().at(-1) ?? '', 200);
+    else files.files.clear();
+    await cluster.startNode(slow);
+    await untilCurrent(leader);
+    expect(cluster.member(slow).machine.commands).toHaveLength(41);
+  });
+
   it('gets the log when the leader has heard from it a moment ago', async () => {
     const { leader, slow } = await startWithOutage({ snapshotEntries: Infinity, trailingBytes: 40_000 });
     for (let round = 0; round < 2; round++) await write(leader, 20, 'c'.repeat(2000));

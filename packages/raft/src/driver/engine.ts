@@ -259,7 +259,9 @@ export class Engine {
 
   async #sendSnapshot(request: SnapshotRequest): Promise<void> {
     const isWritten = request.snapshot.index <= this.snapshotter.latest.index || (await this.#takeSnapshot());
-    const delivered = isWritten && !this.#stopped && (await this.#exchange.send(request));
+    const expected = this.snapshotter.latest;
+    const onFound = (meta: SnapshotMeta | undefined): void => this.snapshotter.found(expected, meta);
+    const delivered = isWritten && !this.#stopped && (await this.#exchange.send(request, onFound));
     if (!this.#stopped) this.input(() => this.raft.snapshotSent(request.to, delivered, this.#deps.clock.monotonic()));
   }
 

@@ -65,11 +65,12 @@ export class SnapshotExchange {
     };
   }
 
-  /** Sends the newest snapshot, which may be newer than the requested one. */
-  async send(request: SnapshotRequest): Promise<boolean> {
+  /** Sends the newest snapshot, which may be newer than the requested one. `onFound` learns which snapshot the store has. */
+  async send(request: SnapshotRequest, onFound: (meta: SnapshotMeta | undefined) => void): Promise<boolean> {
     const { snapshots, transport, logger } = this.#deps;
     try {
       const snapshot = await snapshots.latest();
+      onFound(snapshot?.meta);
       if (snapshot === undefined) return false;
       return await transport.sendSnapshot({ ...request, snapshot: snapshot.meta }, snapshot);
     } catch (thrown) {

@@ -72,6 +72,11 @@ export class Snapshotter {
     if (isDue && this.#running === undefined) this.#start(last.index).catch(() => undefined);
   }
 
+  /** Forgets an `expected` snapshot that was damaged or deleted, so that a follower which needs it gets a new one. */
+  found(expected: Snapshotter['latest'], stored: Snapshotter['latest'] = { index: 0, term: 0 }): void {
+    if (this.latest === expected && stored.index < expected.index) this.latest = stored;
+  }
+
   /** A snapshot from another server has been installed. */
   installed(snapshot: SnapshotMeta, sizeBytes: number): void {
     this.latest = snapshot;

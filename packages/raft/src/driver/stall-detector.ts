@@ -64,11 +64,8 @@ export class StallDetector {
   }
 }
 
-/** Returns the other voter whose log is the most complete. */
+/** Returns the other voter whose log is the most complete. A dead server's log stays complete in an idle cluster, so contact breaks ties. */
 export function transferTarget(raft: Raft, id: NodeId): NodeId | undefined {
-  let best: { readonly peer: NodeId; readonly match: number } | undefined;
-  for (const [peer, { match }] of raft.progress) {
-    if (peer !== id && isVoter(raft.membership, peer) && match > (best?.match ?? -1)) best = { peer, match };
-  }
-  return best?.peer;
+  const voters = [...raft.progress].filter(([peer]) => peer !== id && isVoter(raft.membership, peer));
+  return voters.sort(([, one], [, other]) => other.match - one.match || other.heardMs - one.heardMs)[0]?.[0];
 }

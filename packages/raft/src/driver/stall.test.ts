@@ -62,3 +62,15 @@ describe('a leader whose event loop stalls', () => {
     await cluster.untilAllHave(['before', 'after']);
   });
 });
+
+describe('the leader of an idle cluster', () => {
+  it.each([0, 1])('transfers leadership to a living server when follower %i is dead', async (at) => {
+    const { cluster, leader } = await start();
+    await cluster.untilAllHave(['before']);
+    const followers = IDS.filter((id) => id !== leader);
+    await cluster.kill(followers[at] ?? '');
+    await cluster.clock.advance(ELECTION_TIMEOUT_MS);
+    await cluster.during(cluster.node(leader).transferLeadership());
+    expect(cluster.leaders()).toEqual([followers[1 - at]]);
+  });
+});
