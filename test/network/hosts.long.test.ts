@@ -113,9 +113,9 @@ describe.skipIf(!requires('root, for network namespaces', canUseNamespaces()) ||
       };
       for (const name of ['silent1', 'silent2', 'silent3']) await register(name, '100ms');
       await until(async () => !(await outputsOf('silent3')).includes(''), 'the checks have timed out');
-      for (const name of ['localhost', 'db']) await register(name, '5s');
+      for (const name of ['localhost', 'db', 'ipv4.db']) await register(name, '5s');
       const reached = [/Success/, /200 OK/, /success|Unimplemented/].map((pattern) => expect.stringMatching(pattern));
-      for (const name of ['localhost', 'db']) await expect.poll(() => outputsOf(name)).toEqual(reached);
+      for (const name of ['localhost', 'db', 'ipv4.db']) await expect.poll(() => outputsOf(name)).toEqual(reached);
     });
 
     it('a fast IPv6 answer does not cut off a slow IPv4 answer', async () => {

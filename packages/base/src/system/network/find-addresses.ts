@@ -12,11 +12,12 @@ import { planLookup, type ResolverFiles } from './lookup-plan.ts';
 
 /** The second attempt waits twice as long, so a silent server is given up after about as long as by the C library. */
 const QUERY_OPTIONS = { timeout: 3000, tries: 2 };
-/** How long an answer with IPv4 addresses waits for the IPv6 ones. Some name servers never answer AAAA questions (RFC 4074). */
+/** How long a final answer for IPv4 waits for the IPv6 one. Some name servers never answer AAAA questions (RFC 4074). */
 const OTHER_FAMILY_MS = 300;
 /** Searching a longer hosts file would block the event loop, so the C library does it. */
 const MAX_HOSTS_BYTES = 256 * 1024;
-const NO_SUCH_NAME: readonly unknown[] = ['ENOTFOUND', 'ENODATA', 'EBADNAME'];
+/** A question is cancelled only when the answer for IPv4 is final. */
+const NO_SUCH_NAME: readonly unknown[] = ['ENOTFOUND', 'ENODATA', 'EBADNAME', 'ECANCELLED'];
 const DISCARD_PORT = 9;
 
 /**
@@ -64,8 +65,11 @@ async function askNameServers(name: string): Promise<readonly string[]> {
   const resolver = new Resolver(QUERY_OPTIONS);
   const questions = [resolver.resolve4(name), resolver.resolve6(name)] as const;
   const settled = Promise.allSettled(questions);
-  await Promise.any([questions[0].then((found): unknown => found.length > 0 || settled), settled]);
-  if (!(await doneWithin(systemClock, OTHER_FAMILY_MS, settled))) resolver.cancel();
+  const isFinal = await questions[0].then(
+    (found) => found.length > 0,
+    (error: unknown) => errorCodeOf(error) === 'ENOTFOUND',
+  );
+  if (isFinal && !(await doneWithin(systemClock, OTHER_FAMILY_MS, settled))) resolver.cancel();
   const answers = await settled;
   const addresses = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
   if (addresses.length > 0) return addresses;
