@@ -35,7 +35,7 @@ const CALLEES = (
 ).filter(([kind]) => PROXIES.includes(kind));
 
 describe.each(CALLEES)('the %s %s of a service with the protocol %s', (kind, role, Protocol) => {
-  let xdsConnection: Socket | undefined;
+  const agentConnections: Socket[] = [];
   let mesh: TestMesh;
   let port = 0;
   const decide = async (Action: string): Promise<void> => {
@@ -47,7 +47,7 @@ describe.each(CALLEES)('the %s %s of a service with the protocol %s', (kind, rol
     mesh = await TestMesh.start();
     const [Port] = await freePorts(1);
     const relay = createServer((socket) => {
-      xdsConnection = socket;
+      agentConnections.push(socket);
       pipeline(socket, connect(mesh.agent.ports.grpc, '127.0.0.1'), socket, () => undefined);
     });
     if (kind === 'Envoy')
@@ -74,10 +74,10 @@ describe.each(CALLEES)('the %s %s of a service with the protocol %s', (kind, rol
     await isReported();
     await decide('deny');
     await decide('allow');
-    xdsConnection?.destroy();
+    await isReported();
+    for (const socket of agentConnections.splice(0)) socket.destroy();
     await decide('deny');
     await decide('allow');
-    await isReported();
     await mesh.remove(entry.Kind, entry.Name);
     await expect.poll(status).toBe('current,current');
   });
