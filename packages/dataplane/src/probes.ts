@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { connect, isIP } from 'node:net';
+import { connect } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
-import { type Clock, isObject, joinHostPort, messageOf, shareCalls } from '@lictor/base';
-import { lookupWith, type Page, resolveHostNow, Unavailable } from '@lictor/base/system';
+import { type Clock, isObject, joinHostPort, lazyValue, messageOf, shareCalls } from '@lictor/base';
+import { lookupWith, type Page, registerGrpcResolver, resolveHostNow, Unavailable } from '@lictor/base/system';
 import { Trust } from '@lictor/pki/internal';
 import { decode, LictorError, schema } from '@lictor/protocol/internal';
 import { decodeMessage, encodeMessage } from '@lictor/xds/internal';
@@ -38,6 +38,7 @@ const REDIRECTS = new Set([301, 302, 303, 307, 308]);
 const DEFAULT_HEADERS = { 'user-agent': ['kube-probe/1'], accept: ['*/*'] };
 /** The kubelet does not verify the application's certificate. */
 const UNVERIFIED = new Trust({ isVerified: false, caPems: [] });
+const toGrpcTarget = lazyValue(() => registerGrpcResolver(grpc.experimental, 'lictor-probe', resolveHostNow));
 
 /**
  * Returns the page `/probes/NAME` of each probe in a JSON text. Any host may ask for these pages, without an intention. So a page shows
@@ -71,7 +72,7 @@ async function runProbe({ httpGet: http, tcpSocket, grpc: health, timeoutSeconds
   try {
     if (http !== undefined) await probeHttp({ ...http, host: http.host || host }, signal);
     if (tcpSocket !== undefined) await probeTcp(tcpSocket.host || host, tcpSocket.port, signal);
-    if (health !== undefined) await probeGrpc(host, health.port, health.service, signal);
+    if (health !== undefined) await probeGrpc(joinHostPort(host, health.port), health.service, signal);
     return 'ok\n';
   } catch (error) {
     if (error instanceof Unavailable) throw error;
@@ -134,27 +135,14 @@ async function discardBody(response: IncomingMessage): Promise<void> {
   for await (const chunk of response as AsyncIterable<Buffer>) if ((bytes += chunk.length) >= MAX_BODY_BYTES) return;
 }
 
-/** Returns the IP address that has accepted the connection. */
-async function probeTcp(host: string, port: number, signal: AbortSignal): Promise<string> {
+async function probeTcp(host: string, port: number, signal: AbortSignal): Promise<void> {
   const socket = connect({ host, port, lookup: lookupWith(resolveHostNow) });
-  try {
-    await once(socket, 'connect', { signal });
-    return socket.remoteAddress ?? host;
-  } finally {
-    socket.destroy();
-  }
+  await once(socket, 'connect', { signal }).finally(() => socket.destroy());
 }
 
-async function probeGrpc(host: string, port: number, service: string, signal: AbortSignal): Promise<void> {
-  // Given a name, grpc-js would wait in Node's queue for getaddrinfo.
-  const address = joinHostPort(isIP(host) === 0 ? await probeTcp(host, port, signal) : host, port);
-  const options = {
-    'grpc.default_authority': joinHostPort(host, port),
-    'grpc.enable_http_proxy': 0,
-    'grpc.use_local_subchannel_pool': 1,
-    'grpc.primary_user_agent': 'kube-probe/1',
-  };
-  const client = new grpc.Client(address, grpc.credentials.createInsecure(), options);
+async function probeGrpc(address: string, service: string, signal: AbortSignal): Promise<void> {
+  const options = { 'grpc.enable_http_proxy': 0, 'grpc.use_local_subchannel_pool': 1, 'grpc.primary_user_agent': 'kube-probe/1' };
+  const client = new grpc.Client(toGrpcTarget()(address), grpc.credentials.createInsecure(), options);
   const answer = await new Promise<Uint8Array>((resolve, reject) => {
     const request = encodeMessage('grpc.health.v1.HealthCheckRequest', { service });
     const call = client.makeUnaryRequest('/grpc.health.v1.Health/Check', toBuffer, toBuffer, request, (error, bytes) =>
