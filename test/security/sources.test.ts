@@ -194,6 +194,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       what: 'HTTP/2 server, which has limits of its own to test',
       pattern: /createSecureServer|performServerHandshake|import (?!type)[^;]*from 'node:http2'/,
       allowed: {
+        'packages/api/src/http/http2/connections.ts': 'the HTTPS API, whose limits connections.test.ts beside it tests',
         'packages/client-agent/src/checks/probes/h2ping.ts': 'a client that sends one ping',
         'packages/sdk/src/connect/mesh.ts': "the program's own server with its own options, which only verified callers reach",
       },

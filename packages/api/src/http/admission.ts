@@ -1,5 +1,7 @@
+import { IncomingMessage } from 'node:http';
 import { type Clock, FairQueue, type FairQueueLimits, type Metrics, type Permit } from '@lictor/base';
 import { LictorError, WRITE_ADMISSION, WRITE_OVERHEAD_BYTES } from '@lictor/protocol/internal';
+import type { Responder } from './exchange.ts';
 import type { LongBody } from './reply/sliced-json.ts';
 import type { ApiRequest } from './request/api-request.ts';
 import { announcedLength } from './request/body.ts';
@@ -45,8 +47,9 @@ export class Admission {
     // A body above the limit of its route is refused unread, so its announced length must not take all the room.
     const bodyBytes = Math.min(announcedLength(request.message) ?? CHUNKED_BYTES, WRITE_ADMISSION.sharedBytes);
     const admitted = this.#admit(this.#writes, 'writes', request, WRITE_OVERHEAD_BYTES + bodyBytes);
-    if (!(admitted instanceof Promise) || 'body' in request.message || bodyBytes <= WRITE_ADMISSION.smallBytes) return admitted;
-    // Node would otherwise read another 64 KiB of each body that waits.
+    if (!(admitted instanceof Promise) || !(request.message instanceof IncomingMessage) || bodyBytes <= WRITE_ADMISSION.smallBytes)
+      return admitted;
+    // Node would otherwise read another 64 KiB of each body that waits. HTTP/2 has flow control for that.
     const { socket } = request.message;
     socket.pause();
     return admitted.finally(() => socket.resume());
@@ -57,13 +60,13 @@ export class Admission {
    * the encoding has begun for another request, whose bytes this one shares.
    * @throws LictorError `rate-limited`
    */
-  async longAnswer(request: ApiRequest, body: LongBody): Promise<Permit | undefined> {
+  async longAnswer(request: ApiRequest, body: LongBody, responder: Responder): Promise<Permit | undefined> {
     if (body.hasBegun) return undefined;
     const queue = body.estimatedBytes > MEDIUM_ANSWER_BYTES ? this.#longAnswers : this.#mediumAnswers;
     const admitted = this.#admit(queue, 'long answers', request, body.estimatedBytes);
     if (admitted instanceof Promise) body.dropBeginning();
     const permit = admitted instanceof Promise ? await admitted : admitted;
-    if (request.message.socket.destroyed) permit.release();
+    if (responder.isGone) permit.release();
     else body.encode().catch(() => undefined);
     return permit;
   }

@@ -16,10 +16,10 @@ export class BlockingRequests {
     // A client that has closed only its sending side cannot be told from one that has left, whose wait must not last for minutes.
     const { socket } = responder;
     const close = (): void => responder.destroy();
-    if (socket.readableEnded) close();
-    else socket.once('end', close);
+    if (socket?.readableEnded) close();
+    else socket?.once('end', close);
     responder.onEnd((isAnswered) => {
-      socket.off('end', close);
+      socket?.off('end', close);
       this.#controllers.delete(controller);
       // After a complete answer an abort would reach no listener and still cost time.
       if (!isAnswered) controller.abort(GONE);

@@ -11,8 +11,9 @@ import type { RequestMessage, Responder } from './exchange.ts';
 import { HttpResponseCache, type ReplyRecording } from './response-cache.ts';
 import { Answer } from './reply/answer.ts';
 import { encodeReply } from './reply/encode-reply.ts';
-import { NodeResponder, refuseUpload, sendStream } from './reply/node-responder.ts';
-import { JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
+import { NodeResponder, refuseUpload } from './reply/node-responder.ts';
+import { type HeaderList, JSON_TYPE, type Reply, textReply } from './reply/reply.ts';
+import { sendStream } from './reply/send-stream.ts';
 import type { LongBody } from './reply/sliced-json.ts';
 import { describeForAudit, type LoggedRequest, RequestLog } from './request-log.ts';
 import { ApiRequest, type RequestScope } from './request/api-request.ts';
@@ -41,6 +42,8 @@ export class Dispatcher {
   readonly #cache: HttpResponseCache;
   readonly #counters: ReadonlyMap<Route | undefined, RouteCounters>;
   readonly #nonApi: NonApiDeps;
+  /** The responders of requests outside the API, whose handlers know only the response. */
+  readonly #responders = new WeakMap<ServerResponse, Responder>();
   #settings: HttpSettings;
 
   constructor(deps: ApiDeps, routes: readonly Route[], blocking: BlockingRequests) {
@@ -61,7 +64,7 @@ export class Dispatcher {
         clock: deps.clock,
         logger: deps.logger,
         read: (message, url, signal) => this.#read(message, url, signal),
-        signalFor: (response) => blocking.signalFor(new NodeResponder(response)),
+        signalFor: (response) => blocking.signalFor(this.#responders.get(response)!),
       }),
       isStopping: () => blocking.isStopping,
     };
@@ -70,7 +73,8 @@ export class Dispatcher {
 
   /** Serves a request of `node:http`. It never throws, because an uncaught error would end the process. */
   handle(message: IncomingMessage, response: ServerResponse): void {
-    if (!this.serveApi(message, new NodeResponder(response))) this.#guarded(response, () => this.#serveOther(message, response));
+    const responder = new NodeResponder(response);
+    if (!this.serveApi(message, responder)) this.serveOther(message, response, responder);
   }
 
   /**
@@ -79,6 +83,12 @@ export class Dispatcher {
    */
   serveApi(message: RequestMessage, responder: Responder): boolean {
     return this.#guarded(responder, () => this.#serveApi(message, responder)) ?? true;
+  }
+
+  /** Serves a request that `serveApi` has declined. It never throws. */
+  serveOther(message: IncomingMessage, response: ServerResponse, responder: Responder): void {
+    this.#responders.set(response, responder);
+    this.#guarded(responder, () => this.#serveOther(message, response));
   }
 
   #countCacheHit(endpoint: Endpoint): void {
@@ -99,7 +109,8 @@ export class Dispatcher {
     const { method = '', url = '' } = message;
     const startedMs = this.#deps.clock.monotonic();
     const settings = this.#currentSettings();
-    if (settings.hasOwnDate && !(responder instanceof NodeResponder)) return false;
+    const isDirect = responder.openStream === undefined;
+    if (settings.hasOwnDate && isDirect) return false;
     if (!isHostAllowed(message, settings.config.http.allowedHosts)) return false;
     const cached = method === 'GET' ? this.#cache.find(message) : undefined;
     if (cached !== undefined) {
@@ -111,7 +122,7 @@ export class Dispatcher {
     const target = parseTarget(url);
     const endpoint = target !== undefined && this.#isAllowed(target) ? this.#find(target, method) : undefined;
     if (target === undefined || endpoint === undefined) return false;
-    if (endpoint.routes.get(method)?.streams === true && !(responder instanceof NodeResponder)) return false;
+    if (endpoint.routes.get(method)?.streams === true && isDirect) return false;
     const query = parseQueryString(target.rawQuery);
     if (query === undefined) {
       responder.send(
@@ -133,7 +144,8 @@ export class Dispatcher {
   #serveOther(message: IncomingMessage, response: ServerResponse): void {
     const target = parseTarget(message.url ?? '');
     if (target === undefined) {
-      response.writeHead(400, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8', 'Connection', 'close']).end('400 Bad Request');
+      response.shouldKeepAlive = false;
+      response.writeHead(400, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8']).end('400 Bad Request');
     } else if (!isHostAllowed(message, this.#deps.config().http.allowedHosts)) {
       response.writeHead(403, [...NOSNIFF, 'Content-Type', 'text/plain; charset=utf-8']).end('Host is not in http_config.allowed_hosts');
     } else if (this.#isAllowed(target)) {
@@ -243,10 +255,11 @@ export class Dispatcher {
       status = reply.status;
       if (responder.isGone) return;
       if (reply.stream !== undefined) {
-        assert(responder instanceof NodeResponder, `${endpoint.path} streams, and its route does not say so`);
-        if (this.#blocking.isStopping) responder.response.shouldKeepAlive = false;
-        await sendStream(responder.response, settings.baseHeaders, request, reply, reply.stream);
-        return;
+        const open = (headers: HeaderList) => {
+          assert(responder.openStream !== undefined, `${endpoint.path} streams, and its route does not say so`);
+          return responder.openStream(status, [...settings.baseHeaders, ...headers], this.#blocking.isStopping);
+        };
+        return await sendStream(open, request, reply, reply.stream);
       }
       if (reply.longBody !== undefined) return await this.#sendLong(reply, reply.longBody, request, responder, settings, recording);
       const encoding = encodeReply(settings.baseHeaders, request, reply);
@@ -272,7 +285,7 @@ export class Dispatcher {
     { baseHeaders }: HttpSettings,
     recording: ReplyRecording | undefined,
   ): Promise<void> {
-    const permit = await this.#admission.longAnswer(request, body);
+    const permit = await this.#admission.longAnswer(request, body, responder);
     if (!body.hasBegun) return;
     try {
       const answer = await encodeReply(baseHeaders, request, { ...reply, body: await body.encode() });
@@ -323,7 +336,7 @@ export class Dispatcher {
     this.#log.failed(request, error);
     const reply = errorReply(error, request);
     const response = responder instanceof NodeResponder ? responder.response : undefined;
-    if (responder.isGone || response?.headersSent === true) responder.destroy();
+    if (responder.isGone || responder.hasSentHeaders === true) responder.destroy();
     else if ((error.code === 'too-large' || error.code === 'rate-limited') && response?.req.complete === false)
       refuseUpload(response, baseHeaders, reply);
     else responder.send(await encodeReply(baseHeaders, request, reply), this.#blocking.isStopping);

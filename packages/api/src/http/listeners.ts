@@ -8,7 +8,7 @@ import { secureContextOptions } from '@lictor/pki/tls';
 import type { HttpsIdentity } from '../contracts/index.ts';
 import { listenOn } from '../listen.ts';
 import { refuseHandshake } from '../refuse-handshake.ts';
-import { KEEP_ALIVE_TIMEOUT_MS } from './exchange.ts';
+import { HEADERS_TIMEOUT_MS, KEEP_ALIVE_TIMEOUT_MS, REQUEST_TIMEOUT_MS } from './exchange.ts';
 import { isLongUploadTimeout } from './request/long-upload.ts';
 
 /** The address that a server is bound to. A configured port of 0 is replaced by the real one. */
@@ -25,6 +25,10 @@ export interface HttpsCertificates {
   readonly identity: HttpsIdentity | undefined;
 }
 
+export interface HttpsOptions extends HttpsCertificates {
+  readonly offersHttp2: boolean;
+}
+
 export interface Listener {
   readonly server: HttpServer;
   readonly address: BoundAddress;
@@ -32,9 +36,6 @@ export interface Listener {
 
 /** Go allows 1 MiB. No request of the API needs more than this (docs/reference/http.md). */
 const DEFAULT_MAX_HEADER_BYTES = 65_536;
-/** Limits how long a request may take to arrive, snapshot uploads included. Answers may take longer: blocking queries last 10 minutes. */
-const REQUEST_TIMEOUT_MS = 600_000;
-const HEADERS_TIMEOUT_MS = 30_000;
 const CLIENT_ERRORS: Readonly<Record<string, string>> = {
   HPE_HEADER_OVERFLOW: '431 Request Header Fields Too Large',
   ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
@@ -44,7 +45,7 @@ export async function openListeners(
   config: () => RuntimeConfig,
   onRequest: RequestListener,
   prepare: (server: HttpServer) => void,
-  certificates: HttpsCertificates,
+  https: HttpsOptions,
   { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
 ): Promise<Listener[]> {
   const log = new RateLimitedLog(logger, clock);
@@ -55,7 +56,7 @@ export async function openListeners(
   };
   try {
     for (const address of config().httpListen) await listen(createPlain(config(), onRequest), 'http', address);
-    for (const address of config().httpsListen) await listen(createTls(config, onRequest, certificates, log), 'https', address);
+    for (const address of config().httpsListen) await listen(createTls(config, onRequest, https, log), 'https', address);
   } catch (error) {
     for (const { server } of open) server.close();
     throw error;
@@ -67,17 +68,13 @@ function createPlain(config: RuntimeConfig, onRequest: RequestListener): HttpSer
   return configure(createHttpServer(serverOptions(config), onRequest));
 }
 
-function createTls(
-  config: () => RuntimeConfig,
-  onRequest: RequestListener,
-  certificates: HttpsCertificates,
-  log: RateLimitedLog,
-): HttpServer {
+function createTls(config: () => RuntimeConfig, onRequest: RequestListener, https: HttpsOptions, log: RateLimitedLog): HttpServer {
   const { http } = config();
   const server = createHttpsServer(
     {
       ...serverOptions(config()),
-      ...secureContext(config(), certificates),
+      ...secureContext(config(), https),
+      ALPNProtocols: https.offersHttp2 ? ['h2', 'http/1.1'] : ['http/1.1'],
       requestCert: http.verifyIncoming,
       rejectUnauthorized: http.verifyIncoming,
       handshakeTimeout: http.handshakeTimeoutMs,
@@ -88,8 +85,8 @@ function createTls(
     if (error.code === 'ERR_SSL_HTTP_REQUEST') answerPlainRequest(socket);
     else refuseHandshake(socket, log, error);
   });
-  const renew = (): void => server.setSecureContext(secureContext(config(), certificates));
-  const unsubscribers = [certificates.files.onChange(renew), certificates.identity?.onChange(renew)];
+  const renew = (): void => server.setSecureContext(secureContext(config(), https));
+  const unsubscribers = [https.files.onChange(renew), https.identity?.onChange(renew)];
   server.once('close', () => {
     for (const unsubscribe of unsubscribers) unsubscribe?.();
   });

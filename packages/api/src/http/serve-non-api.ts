@@ -1,5 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { NO_RESOURCE_API } from '@lictor/protocol/internal';
+import { withoutConnectionHeaders } from './http2/headers.ts';
+import type { HeaderList } from './reply/reply.ts';
 import type { RequestTarget } from './request/target.ts';
 import { cleanPath } from './routing/router.ts';
 import { foreignWriteError, isSafeMethod } from './routing/write-access.ts';
@@ -33,15 +35,9 @@ export function serveNonApi(
 ): void {
   const { ui } = settings.config;
   const { escapedPath } = target;
+  const userHeaders = message.httpVersionMajor === 2 ? withoutConnectionHeaders(settings.userHeaders) : settings.userHeaders;
   const send = (status: number, type: string, body: string, extra: readonly string[] = []): void => {
-    response.writeHead(status, [
-      ...settings.userHeaders,
-      ...extra,
-      'Content-Type',
-      type,
-      'Content-Length',
-      String(Buffer.byteLength(body)),
-    ]);
+    response.writeHead(status, [...userHeaders, ...extra, 'Content-Type', type, 'Content-Length', String(Buffer.byteLength(body))]);
     response.end(body);
   };
   const redirect = (status: 301 | 307, location: string): void => {
@@ -62,7 +58,7 @@ export function serveNonApi(
   if (handler !== undefined) {
     const refused = foreignWriteError(message, settings);
     if (refused !== undefined) return send(refused.httpStatus, TEXT, refused.message);
-    return passOn(message, response, settings, handler, deps.isStopping);
+    return passOn(message, response, userHeaders, handler, deps.isStopping);
   }
   if (ui.enabled && escapedPath === '/robots.txt') return send(200, TEXT, 'User-agent: *\nDisallow: /\n');
   if (escapedPath !== '/') return send(404, TEXT, notFoundText(target.path));
@@ -74,7 +70,7 @@ export function serveNonApi(
 function passOn(
   message: IncomingMessage,
   response: ServerResponse,
-  { userHeaders }: HttpSettings,
+  userHeaders: HeaderList,
   webHandler: RequestListener,
   isStopping: () => boolean,
 ): void {

@@ -10,7 +10,7 @@ export interface HttpSettings extends WriteRules {
   readonly baseHeaders: readonly string[];
   /** The headers of answers outside of the API. */
   readonly userHeaders: readonly string[];
-  /** True when the operator sets `Date`. Only `node:http` then leaves out its own. */
+  /** True when the operator sets `Date`. The direct path would add a second one. */
   readonly hasOwnDate: boolean;
 }
 

@@ -6,6 +6,8 @@ import { DirectConnection, type DirectOptions } from './connection.ts';
 
 export interface DirectDeps extends Pick<DirectOptions, 'maxHeaderBytes' | 'serve'> {
   readonly clock: Clock;
+  /** Takes the connections that have chosen HTTP/2 in their TLS handshake. */
+  readonly acceptHttp2: (socket: Socket) => void;
 }
 
 /** Takes the connections of an HTTP or HTTPS server before its parser does, and gives back those that need it. */
@@ -13,7 +15,7 @@ export class DirectConnections {
   readonly #connections = new Set<DirectConnection>();
 
   /** The server must have no other listener for new connections yet than its parser's. */
-  constructor(server: Server, { maxHeaderBytes, serve, clock }: DirectDeps) {
+  constructor(server: Server, { maxHeaderBytes, serve, clock, acceptHttp2 }: DirectDeps) {
     // A test by `instanceof` would load node:tls, which an agent without HTTPS does not need.
     const isTls = 'setSecureContext' in server;
     const event = isTls ? 'secureConnection' : 'connection';
@@ -29,7 +31,10 @@ export class DirectConnections {
       handOvers: new SliceQueue(clock),
       lastLines: (isLast) => lastLines.of(isLast),
     };
-    server.removeAllListeners(event).on(event, (socket: Socket) => this.#add(socket, options));
+    server.removeAllListeners(event).on(event, (socket: Socket) => {
+      if ('alpnProtocol' in socket && socket.alpnProtocol === 'h2') acceptHttp2(socket);
+      else this.#add(socket, options);
+    });
   }
 
   closeIdle(): void {

@@ -1,20 +1,15 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
-import { constants, createGzip } from 'node:zlib';
 import { KEEP_ALIVE_TIMEOUT_MS, type Responder } from '../exchange.ts';
-import type { ApiRequest } from '../request/api-request.ts';
 import type { Answer } from './answer.ts';
-import { acceptsGzip } from './encode-reply.ts';
-import { GZIP_TYPE, type Reply, type StreamWriter } from './reply.ts';
+import type { HeaderList, Reply } from './reply.ts';
 import { writeLong } from './write-long.ts';
 
-/** Bytes queued for a slow reader of a stream. Further chunks are dropped. */
-const MAX_QUEUED_BYTES = 1024 * 1024;
 /** Bytes of a refused upload that are still read. */
 const DRAIN_MAX_BYTES = 8 * 1024 * 1024;
 
-/** Answers through `node:http`. Only this responder can stream, and answer before the request has ended. */
+/** Answers through `node:http`. */
 export class NodeResponder implements Responder {
   readonly response: ServerResponse;
 
@@ -28,6 +23,10 @@ export class NodeResponder implements Responder {
 
   get isGone(): boolean {
     return this.response.destroyed;
+  }
+
+  get hasSentHeaders(): boolean {
+    return this.response.headersSent;
   }
 
   onEnd(listener: (isAnswered: boolean) => void): void {
@@ -46,42 +45,15 @@ export class NodeResponder implements Responder {
     this.response.end();
   }
 
+  openStream(status: number, headers: HeaderList, isLast: boolean): Writable {
+    if (isLast) this.response.shouldKeepAlive = false;
+    this.response.writeHead(status, [...headers]).flushHeaders();
+    return this.response;
+  }
+
   destroy(): void {
     this.response.destroy();
   }
-}
-
-/**
- * Sends the headers at once and flushes each chunk: a client that waits for the first log line needs the headers before it. For clients
- * that accept gzip, each chunk is compressed and flushed as a block.
- */
-export async function sendStream(
-  response: ServerResponse,
-  base: readonly string[],
-  request: ApiRequest,
-  reply: Reply,
-  stream: StreamWriter,
-): Promise<void> {
-  const compress = reply.contentType !== GZIP_TYPE && acceptsGzip(request.header('accept-encoding'));
-  const encoding = compress ? ['Content-Encoding', 'gzip'] : [];
-  response.writeHead(reply.status, [...base, ...reply.headers, ...encoding, 'Content-Type', reply.contentType]);
-  response.flushHeaders();
-  const signal = request.signal;
-  if (!compress) {
-    await stream({ write: (chunk) => response.writableLength < MAX_QUEUED_BYTES && response.write(chunk), send: sendTo(response), signal });
-    response.end();
-    return;
-  }
-  const gzip = createGzip({ level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUSH });
-  gzip.on('error', () => response.destroy());
-  gzip.pipe(response);
-  signal.addEventListener('abort', () => gzip.end(), { once: true });
-  await stream({
-    write: (chunk) => gzip.writable && response.writableLength < MAX_QUEUED_BYTES && gzip.write(chunk),
-    send: sendTo(gzip),
-    signal,
-  });
-  gzip.end();
 }
 
 /**
@@ -102,8 +74,4 @@ export function refuseUpload(response: ServerResponse, base: readonly string[], 
   message.on('end', () => response.end());
   message.on('error', () => response.destroy());
   message.resume();
-}
-
-function sendTo(output: Writable): (chunk: string | Uint8Array) => Promise<void> {
-  return (chunk) => new Promise((resolve) => (output.writableEnded ? resolve() : output.write(chunk, () => resolve())));
 }

@@ -38,7 +38,9 @@ export function readBody(
     };
     const onEnd = (): void => settle(() => resolve(joinChunks(chunks, message)));
     const onBroken = (): void => settle(() => reject(new LictorError('cancelled', 'request body was cut off')));
-    message.on('data', onData).on('end', onEnd).on('error', onBroken).on('close', onBroken);
+    // The client may have left while the request waited for admission or for its token.
+    if (message.destroyed) onBroken();
+    else message.on('data', onData).on('end', onEnd).on('error', onBroken).on('close', onBroken);
   });
 }
 
@@ -50,9 +52,9 @@ function joinChunks(chunks: readonly Buffer[], message: RequestMessage): Buffer 
   return body;
 }
 
-/** Undefined when the body is chunked; 0 when there is none. */
+/** Undefined when the body's length is unknown; 0 when there is none. */
 export function announcedLength(message: RequestMessage): number | undefined {
   const header = message.headers['content-length'];
   if (header !== undefined) return Number(header);
-  return message.headers['transfer-encoding'] === undefined ? 0 : undefined;
+  return 'allowLongUpload' in message || message.headers['transfer-encoding'] !== undefined ? undefined : 0;
 }
