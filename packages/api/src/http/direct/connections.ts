@@ -32,7 +32,9 @@ export class DirectConnections {
       lastLines: (isLast) => lastLines.of(isLast),
     };
     server.removeAllListeners(event).on(event, (socket: Socket) => {
-      if ('alpnProtocol' in socket && socket.alpnProtocol === 'h2') acceptHttp2(socket);
+      // A TCP socket that has been reset has no remote address, and would pass for a Unix socket. Node remembers an address once it is read.
+      if (socket.remoteAddress === undefined && socket.localAddress !== undefined) socket.destroy();
+      else if ('alpnProtocol' in socket && socket.alpnProtocol === 'h2') acceptHttp2(socket);
       else this.#add(socket, options);
     });
   }
