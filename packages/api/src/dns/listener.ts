@@ -5,6 +5,7 @@ import {
   type DatagramPeer,
   type DatagramSocket,
   openReplySocket,
+  SliceQueue,
   startListening,
   takesReservedDescriptor,
 } from '@lictor/base/system';
@@ -30,6 +31,7 @@ export class DnsListener {
   readonly #deps: DnsServerDeps;
   readonly #listen: DatagramOptions;
   readonly #connections = new Set<Socket>();
+  readonly #slices: SliceQueue;
   #udp: DatagramSocket | undefined;
   #tcp: Server | undefined;
   #pending = 0;
@@ -37,6 +39,7 @@ export class DnsListener {
   constructor(listen: DatagramOptions, deps: DnsServerDeps) {
     this.#listen = listen;
     this.#deps = deps;
+    this.#slices = new SliceQueue(deps.clock);
   }
 
   /** The port. With port 0 the kernel chooses one for TCP, and UDP uses the same. */
@@ -103,11 +106,14 @@ export class DnsListener {
     const peer = socket.remoteAddress ?? '';
     let answered = Promise.resolve();
     const next = async (): Promise<void> => {
-      while (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
+      while (!socket.destroyed && received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
         const end = 2 + received.readUInt16BE(0);
         const message = received.subarray(2, end);
         received = received.subarray(end);
         await this.#answer(message, 'tcp', peer, (reply) => socket.write(withLengthPrefix(reply)));
+        // An answer can be a thousand times as long as its question, so a client that does not read gets no more and becomes idle.
+        if (socket.writableNeedDrain) await new Promise((resolve) => socket.once('drain', resolve));
+        if (received.length > 0) await this.#slices.turn();
       }
       socket.resume();
     };

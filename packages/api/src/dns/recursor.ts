@@ -14,6 +14,11 @@ export interface RecursorOptions {
 
 const DNS_PORT = 53;
 const HEADER_BYTES = 12;
+/** Half of the questions that a listener takes at a time, so that silent recursors leave room for questions about the catalog. */
+const MAX_FORWARDED = 2048;
+
+/** The count is that of the whole process, because each forwarded question holds one of its file descriptors. */
+let forwarded = 0;
 
 export interface RecursorDeps {
   readonly clock: Clock;
@@ -26,6 +31,17 @@ export interface RecursorDeps {
  * address and question match (CoreDNS CVE-2025-58063, miekg/dns CVE-2019-19794).
  */
 export async function recurse(
+  query: Buffer,
+  transport: DnsTransport,
+  options: RecursorOptions,
+  deps: RecursorDeps,
+): Promise<Buffer | undefined> {
+  if (forwarded >= MAX_FORWARDED) return undefined;
+  forwarded++;
+  return askInTurn(query, transport, options, deps).finally(() => forwarded--);
+}
+
+async function askInTurn(
   query: Buffer,
   transport: DnsTransport,
   options: RecursorOptions,
