@@ -62,6 +62,10 @@ describe('HCL 1 values', () => {
     expect(value(`a = ${text}\n`)).toEqual({ a: expected });
   });
 
+  it('can be heredocs with lines that begin with the marker', () => {
+    expect(value('a = <<JSON\nJSON.decode(x)\nJSON = 1\nJSON # end')).toEqual({ a: 'JSON.decode(x)\nJSON = 1\n' });
+  });
+
   it('can be heredocs inside lists', () => {
     expect(value('a = [<<E\nx\nE\n, "y"]')).toEqual({ a: ['x\n', 'y'] });
   });

@@ -20,6 +20,8 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 ]);
 const ILLEGAL_ESCAPE = 'illegal char escape: a backslash is written twice';
 const NUMERIC_ESCAPE = /\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-7]{3}))/y;
+/** What may follow the end marker on its line: nothing, a comma, a closing bracket or a comment. */
+const AFTER_HEREDOC = /^\s*(?:$|[,\]}#]|\/[/*])/;
 const heredocStartPattern = lazyValue(() => /<<(-?)([\p{L}\p{Nd}_]+)\r?\n/uy);
 
 /** Reads a quoted string. HCL passes `${...}` through, so quotes and newlines inside it need no escape. */
@@ -82,9 +84,9 @@ export function readHeredoc(source: Source, offset: number): Read {
     const newline = source.text.indexOf('\n', at);
     const lineEnd = newline === -1 ? source.text.length : newline;
     const line = source.text.slice(at, lineEnd);
-    // As in HCL 1, the marker can be indented and followed by a comma or bracket.
+    // As in HCL 1, the marker can be indented.
     const trimmed = line.trimStart();
-    if (trimmed.startsWith(marker) && !/^[\p{L}\p{Nd}_]/u.test(trimmed.slice(marker.length))) {
+    if (trimmed.startsWith(marker) && AFTER_HEREDOC.test(trimmed.slice(marker.length))) {
       const indent = line.slice(0, line.length - trimmed.length);
       return { value: joinLines(lines, start[1] === '-' ? indent : ''), end: at + indent.length + marker.length };
     }
