@@ -4,6 +4,7 @@ import { createTestConfig } from '@lictor/config/internal/testing';
 import { LictorError } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
+import { sendRaw } from '../testing/raw-http.ts';
 import { readReply } from '../testing/server-rpc.ts';
 
 let running: TestApi | undefined;
@@ -142,6 +143,37 @@ describe('read parameters', () => {
 });
 
 describe('bodies', () => {
+  it('arrive whole in thousands of tiny chunks', async () => {
+    const api = await start();
+    const value = '0123456789'.repeat(1000);
+    const chunks = value.replace(/./g, '1\r\n$&\r\n');
+    await sendRaw(api.port, `PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n${chunks}0\r\n\r\n`, /true/);
+    expect(await (await api.request('/v1/kv/a?raw')).text()).toBe(value);
+  });
+
+  it('that allow a sameness group do not allow the local service instead', async () => {
+    const api = await start();
+    for (const SourceSamenessGroup of ['group', '']) {
+      const body = JSON.stringify({ Action: 'allow', SourceSamenessGroup, Hash: 'read before' });
+      await api.request('/v1/connect/intentions/exact?source=a&destination=b', { method: 'PUT', body });
+      expect(api.server.calls).toHaveLength(SourceSamenessGroup === '' ? 1 : 0);
+    }
+  });
+
+  it('get U+FFFD for half of a surrogate pair', async () => {
+    const api = await start();
+    const [sent, read] = [String.raw`\ud83d \uDE00 \ud83d\ude00 \\ud83d`, '\ufffd \ufffd \u{1f600} \\ud83d'];
+    await api.request('/v1/catalog/register', { method: 'PUT', body: `{"Node":"${sent}"}` });
+    await api.request('/v1/txn', { method: 'PUT', body: `[{"KV":{"Verb":"set","Key":"${sent}"}}]` });
+    expect(api.server.calls.map(({ request }) => request)).toMatchObject([{ Node: read }, { operations: [{ KV: { Key: read } }] }]);
+  });
+
+  it("that name a peer's node in a transaction leave the local node alone", async () => {
+    const api = await start();
+    const body = JSON.stringify([{ Node: { Verb: 'delete', Node: { Node: 'db', PeerName: 'other' } } }]);
+    expect([(await api.request('/v1/txn', { method: 'PUT', body })).status, api.server.calls]).toEqual([400, []]);
+  });
+
   it('are indented and end with a newline for ?pretty, and always with -dev', async () => {
     const compact = await start({}, { devMode: false });
     await compact.request('/v1/kv/a', { method: 'PUT', body: 'x' });

@@ -3,6 +3,9 @@ import { freeBytes } from '@lictor/base';
 import { LictorError } from '@lictor/protocol/internal';
 import type { RequestMessage } from '../exchange.ts';
 
+/** More chunks than these are joined, because each costs hundreds of bytes, however short it is. */
+const MAX_CHUNKS = 4096;
+
 /**
  * Reads a whole body and enforces the limit while it streams: a Content-Length may be missing or wrong (CVE-2025-11374).
  * @throws LictorError `too-large` as soon as the limit is exceeded; the connection cannot be reused then
@@ -17,7 +20,7 @@ export function readBody(
     return Promise.reject(new LictorError('too-large', tooLarge(announced)));
   }
   if ('body' in message) return Promise.resolve(message.body);
-  if (announced === 0 || message.readableEnded) return Promise.resolve(Buffer.alloc(0));
+  if (message.readableEnded) return Promise.resolve(Buffer.alloc(0));
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let sizeBytes = 0;
@@ -34,7 +37,7 @@ export function readBody(
         settle(() => reject(new LictorError('too-large', tooLarge(announced))));
         return;
       }
-      chunks.push(chunk);
+      if (chunks.push(chunk) > MAX_CHUNKS) chunks.push(joinChunks(chunks.splice(0), message));
     };
     const onEnd = (): void => settle(() => resolve(joinChunks(chunks, message)));
     const onBroken = (): void => settle(() => reject(new LictorError('cancelled', 'request body was cut off')));

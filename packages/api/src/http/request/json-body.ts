@@ -7,6 +7,8 @@ export const JSON_BODY_MAX_BYTES = 2 * 1024 * 1024;
 /** Limits against hash flooding and deep recursion (Node CVE-2025-27209, CVE-2026-21717), far above what any definition needs. */
 const MAX_KEYS = 100_000;
 const MAX_DEPTH = 128;
+/** Matches an escaped backslash, a surrogate pair, or in its group half of a pair. */
+const SURROGATE_ESCAPE = /\\\\|\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|(\\ud[89a-f][\da-f]{2})/gi;
 
 export interface JsonBodyOptions {
   readonly limitBytes?: number;
@@ -41,7 +43,7 @@ export function readJsonBytes(request: ApiRequest, { limitBytes = JSON_BODY_MAX_
 }
 
 export function parseJson(body: Buffer, fail: (reason: string) => LictorError): unknown {
-  const text = body.toString('utf8');
+  const text = jsonTextOf(body);
   const excess = findExcess(text);
   if (excess !== undefined) throw fail(excess);
   const value = parse(text, fail);
@@ -49,6 +51,16 @@ export function parseJson(body: Buffer, fail: (reason: string) => LictorError): 
   // every endpoint answers 400.
   if (/__proto__|\\u/.test(text) && hasProtoKey(value)) throw decodeFailed('the key "__proto__" is refused');
   return value;
+}
+
+/**
+ * Replaces each escape for half of a surrogate pair by U+FFFD, as Go does. UTF-8 cannot carry such a character, so the servers would store
+ * another name than the agent has, and no URL could name it.
+ */
+export function jsonTextOf(body: Buffer): string {
+  const text = body.toString('utf8');
+  if (!/\\u[dD]/.test(text)) return text;
+  return text.replace(SURROGATE_ESCAPE, (escape, half?: string) => (half === undefined ? escape : '\ufffd'));
 }
 
 function parse(text: string, fail: (reason: string) => LictorError): unknown {

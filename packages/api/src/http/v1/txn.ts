@@ -21,7 +21,7 @@ import type { ApiDeps } from '../deps.ts';
 import { type Reply, valueReply } from '../reply/reply.ts';
 import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
-import { decodeJson, parseJson } from '../request/json-body.ts';
+import { decodeJson, jsonTextOf, parseJson } from '../request/json-body.ts';
 import { parseReadParameters, toCallOptions } from '../request/read-options.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
@@ -90,7 +90,7 @@ async function readOperations(request: ApiRequest): Promise<readonly TxnBodyOper
     return `${subject} too large, max size: ${limit} bytes. See ${LIMIT_URL}.`;
   });
   parseJson(body, txnFailed);
-  const operations = decodeJson(parseTxnJson(body.toString('utf8')), txnBody, { goStruct: '' }, txnFailed);
+  const operations = decodeJson(parseTxnJson(jsonTextOf(body)), txnBody, { goStruct: '' }, txnFailed);
   if (operations.length > MAX_OPERATIONS) {
     throw new LictorError('too-large', `Transaction contains too many operations (${operations.length} > ${MAX_OPERATIONS})`);
   }
@@ -120,6 +120,8 @@ function toOperation(operation: TxnBodyOperation, request: ApiRequest): TxnOpera
     return [{ KV: { Verb: KV.Verb as KvVerb, Key, Value, Flags, Session, ModifyIndex: Index } }];
   }
   if (Node !== undefined) {
+    // Nodes are stored without this field, so the operation would change the local node of the same name.
+    if (Node.Node.PeerName !== '') throw new LictorError('invalid-argument', 'Transactions cannot use the nodes of a peer');
     const node = { ...Node.Node, Datacenter: Node.Node.Datacenter || request.config.datacenter };
     return [{ Node: { Verb: Node.Verb as CatalogVerb, Node: node } }];
   }

@@ -53,17 +53,7 @@ export const intentionRoutes = [
 ] as const satisfies readonly Route[];
 
 /** Read-only fields that clients send back with what they read. */
-const IGNORED_KEYS = [
-  'CreatedAt',
-  'UpdatedAt',
-  'Hash',
-  'CreateIndex',
-  'ModifyIndex',
-  'DefaultAddr',
-  'DefaultPort',
-  'SourceSamenessGroup',
-  'JWT',
-];
+const IGNORED_KEYS = ['CreatedAt', 'UpdatedAt', 'Hash', 'CreateIndex', 'ModifyIndex', 'DefaultAddr', 'DefaultPort', 'JWT'];
 const NOT_FOUND = 'Intention not found';
 
 async function list(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
@@ -158,7 +148,12 @@ async function deleteById(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 }
 
 async function readIntention(request: ApiRequest, fail?: (reason: string) => LictorError): Promise<IntentionRequest> {
-  const options = { goStruct: 'Alias', ignoredKeys: IGNORED_KEYS, ...(fail === undefined ? {} : { fail }) };
+  const options = {
+    goStruct: 'Alias',
+    ignoredKeys: IGNORED_KEYS,
+    emptyKeys: ['SourceSamenessGroup'],
+    ...(fail === undefined ? {} : { fail }),
+  };
   return readJsonBody(request, intentionRequest, options);
 }
 

@@ -44,6 +44,11 @@ describe('the metrics proxy', () => {
     expect(seen[0]?.headers).toEqual({ 'x-key': 'key', host: expect.any(String), connection: 'close' });
   });
 
+  it('passes on an answer that ends with its connection', async () => {
+    const { api } = await start(({ socket }) => void socket.end('HTTP/1.0 200 OK\r\n\r\nwhole'));
+    expect(await (await api.request(`${PROXY}/query`)).text()).toBe('whole');
+  });
+
   it('needs read access to all nodes and all services', async () => {
     const { api, seen } = await start();
     for (const token of ['node', 'service']) expect((await api.request(`${PROXY}/query?token=${token}`)).status).toBe(403);
