@@ -113,7 +113,9 @@ describe('requests over HTTP/2', () => {
   it('obey the rules for addresses, origins and client certificates', async () => {
     expect((await (await start({ allowWriteFrom: ['192.0.2.0/24'] })).ask('/v1/kv/a', PUT)).status).toBe(403);
     const tls = new AgentTlsStore(loadAgentTls(createTestConfig(), Date.now()));
-    await expect((await start({ verifyIncoming: true }, { tls })).ask('/v1/kv/a')).rejects.toThrow('certificate required');
+    const verifying = await start({ verifyIncoming: true }, { tls });
+    await new Promise((resolve) => verifying.open('/v1/kv/a').resume().once('close', resolve));
+    expect(verifying.server.calls).toEqual([]);
     const { ask } = await start();
     const post = (origin: string) => ask('/v1/acl/logout', { ':method': 'POST', ':authority': 'agent:8501', origin });
     expect([(await post('https://other')).status, (await post('https://agent:8501')).status]).toEqual([403, 401]);
