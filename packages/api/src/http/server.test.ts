@@ -1,7 +1,7 @@
 import { get, type IncomingHttpHeaders } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { createTestConfig } from '@lictor/config/internal/testing';
-import { LictorError } from '@lictor/protocol/internal';
+import { LictorError, type ProxySnapshot } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/http.ts';
 import { sendRaw } from '../testing/raw-http.ts';
@@ -221,3 +221,10 @@ function rawGet(api: TestApi, path: string, headers: Record<string, string>): Pr
     }).on('error', reject);
   });
 }
+
+it('the stream of a proxy escapes the Unicode line separators, at which earlier proxies split it', async () => {
+  const snapshot = { Service: 'web', Datacenter: 'a\u2028b\u2029c' } as ProxySnapshot;
+  const api = await start({ proxySnapshots: { follow: async (_wanted, _options, send) => send(snapshot) } });
+  const response = await api.request('/v1/agent/lictor/proxy-snapshot', { method: 'POST', body: '{"Service":"web"}' });
+  expect(await response.text()).toContain(String.raw`a\u2028b\u2029c`);
+});

@@ -15,6 +15,7 @@ import { StreamPermissions } from '../../../proxy-streams/stream-permissions.ts'
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import * as openApi from '../../openapi/operation.ts';
+import { encodeJson } from '../../reply/encode-json.ts';
 import { EMPTY_REPLY, type Reply, streamReply, type StreamSink, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { readJsonBody } from '../../request/json-body.ts';
@@ -98,7 +99,8 @@ async function follow(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   const opened = Promise.withResolvers<StreamSink>();
   const write = async (change: ProxySnapshotChange): Promise<void> => {
     first.resolve();
-    await (await opened.promise).send(`${JSON.stringify(change)}\n`);
+    // `encodeJson` escapes U+2028 and U+2029, which earlier proxies take for the end of the line.
+    await (await opened.promise).send(`${encodeJson(change, false)}\n`);
   };
   const peer = request.message.socket.remoteAddress ?? '';
   const stream = new SnapshotStream({ node: request.config.nodeName, peer, mayRepresent, write }, deps.clock);
