@@ -163,6 +163,7 @@ describe('HTTP (Node CVE-2026-21710, CVE-2024-27982; @fastify/http-proxy CVE-202
       pattern: /insecureHTTPParser: true|lenient/i,
       allowed: {
         'packages/xds/src/proto/generated/messages.ts': "only types, which list the values of Envoy's fields",
+        'packages/dataplane/src/probes.ts': 'a probe reads one response on its own connection, and forwards none of it',
         'packages/client-agent/src/checks/probes/http.ts':
           "answers to checks, one a connection, which decide about the check's status alone",
       },
