@@ -1,4 +1,5 @@
 import { type Backoff, backoffMs, type Clock, messageOf, sleep } from '@lictor/base';
+import { keepProcessAlive } from '@lictor/base/system';
 import type { FetchedLayer, RuntimeConfig } from '@lictor/config/internal';
 import { formatDuration, InputError, LictorError } from '@lictor/protocol/internal';
 import type { CommonDeps } from '../deps.ts';
@@ -109,10 +110,4 @@ async function fetchWithinTimeout(
   } finally {
     timer.cancel();
   }
-}
-
-/** No port is open yet, and the timers of a `Clock` do not hold the event loop, so Node would exit during a pause between two attempts. */
-function keepProcessAlive<T>(work: Promise<T>): Promise<T> {
-  const handle = setInterval(() => undefined, RETRY.maxMs);
-  return work.finally(() => clearInterval(handle));
 }
