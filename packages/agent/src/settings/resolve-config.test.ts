@@ -116,6 +116,12 @@ describe('stored settings', () => {
     expect(JSON.stringify(logger.lines)).not.toContain('canary');
   });
 
+  it('keep the intention policy apart from the options, where it would stop a downgraded agent', async () => {
+    await resolve(() => Promise.resolve({ options: { ...SETTINGS.options, default_intention_policy: 'deny' } }));
+    expect(JSON.parse(readFileSync(storedFile, 'utf8'))).toHaveProperty('options', SETTINGS.options);
+    expect((await resolve(neverAnswers)).config.defaultIntentionPolicy).toBe('deny');
+  });
+
   it('stop the start when a newer version wrote them', async () => {
     writeFileSync(storedFile, '{"version":2}');
     await expect(resolve(neverAnswers)).rejects.toThrow('written by a newer version');

@@ -25,7 +25,10 @@ export interface SettingsSource<Config = RuntimeConfig> {
 const FORMAT: FileFormat<FetchedSettings> = {
   version: 1,
   whenDamaged: 'the stored settings are damaged, and are fetched again',
-  parse: ({ options, caPems }) => (isObject(options) && isListOfTexts(caPems) ? { options, caPems } : undefined),
+  parse: ({ options, caPems, intentionPolicy }) => {
+    if (!isObject(options) || !isListOfTexts(caPems)) return undefined;
+    return { options: intentionPolicy === undefined ? options : { ...options, default_intention_policy: intentionPolicy }, caPems };
+  },
 };
 
 /** Keeps fetched settings in `data_dir` for the agent's next start. They contain secrets, so only the owner can read the files. */
@@ -44,7 +47,9 @@ export class SettingsFile {
   }
 
   write({ options, caPems = [] }: FetchedSettings): void {
-    this.#file.write({ options, caPems });
+    // After a downgrade, an earlier release would refuse to start with this key among the options. It ignores other fields.
+    const { default_intention_policy: intentionPolicy, ...others } = options;
+    this.#file.write({ options: others, caPems, intentionPolicy });
   }
 
   /** Turns settings into a layer of the configuration. A configuration names its CA by a path, so the certificates are written to a file. */
