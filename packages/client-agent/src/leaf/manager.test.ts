@@ -124,6 +124,29 @@ describe('leaves', () => {
     expect(ca.csrs).toHaveLength(2);
   });
 
+  it('are renewed for a watch after a service with capitals has been deregistered', async () => {
+    const registered = ['Billing'];
+    const { cache, clock } = setUp(HOUR_MS, registered);
+    const seen: unknown[] = [];
+    cache.listen('ConnectCA.Leaf', { service: 'Billing' }, { token: NO_TOKEN }, ({ value }) => void seen.push(value?.CertPEM));
+    await expect.poll(() => seen).toEqual(['cert 101']);
+    registered.pop();
+    await clock.advance(HOUR_MS);
+    await expect.poll(() => seen).toEqual(['cert 101', 'cert 102']);
+  });
+
+  it('reach a watch when another caller has already got the registered spelling', async () => {
+    const registered: string[] = [];
+    const { cache, clock } = setUp(HOUR_MS, registered);
+    const seen: unknown[] = [];
+    cache.listen('ConnectCA.Leaf', { service: 'billing' }, { token: NO_TOKEN }, ({ value }) => void seen.push(value?.CertPEM));
+    await expect.poll(() => seen).toEqual(['cert 101']);
+    registered.push('Billing');
+    await cache.get('ConnectCA.Leaf', { service: 'Billing' }, { token: NO_TOKEN });
+    await clock.advance(5_000);
+    expect(seen).toEqual(['cert 101', 'cert 102']);
+  });
+
   it('belong to one token each', async () => {
     const { ca, get } = setUp();
     const mine = await get({ token: new Secret('a') });

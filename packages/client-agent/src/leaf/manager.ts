@@ -45,6 +45,8 @@ interface Leaf {
 export class LeafManager implements LeafSource {
   readonly #deps: LeafDeps;
   readonly #leaves = new Map<string, Leaf>();
+  /** Finds the leaf of a watch. Its request cannot, because the key changes when a service with capitals is registered or deregistered. */
+  readonly #byListeners = new WeakMap<EntryListeners, Leaf>();
   readonly #stopped = new AbortController();
   readonly #queue = createSigningQueue();
   #ticker: Timer | undefined;
@@ -96,7 +98,7 @@ export class LeafManager implements LeafSource {
     const leaf = this.#leaf(request, options);
     const watch = leaf.listeners.watch(() => {
       if (this.#stopped.signal.aborted) return;
-      const { cert, lastError } = this.#leaf(request, options);
+      const { cert, lastError } = this.#byListeners.get(watch.owner) ?? leaf;
       if (cert !== undefined || lastError !== undefined) onUpdate({ value: cert, error: lastError });
     });
     if (leaf.machine.request()) this.#sign(leaf);
@@ -134,6 +136,7 @@ export class LeafManager implements LeafSource {
       lastUsedMs: clock.monotonic(),
     };
     this.#leaves.set(key, leaf);
+    this.#byListeners.set(leaf.listeners, leaf);
     this.#scheduleTick();
     if (known !== undefined) leaf.listeners.replace(known.listeners);
     return leaf;
@@ -214,6 +217,7 @@ export class LeafManager implements LeafSource {
       const leaf = isNewlyRegistered ? this.#leaf(known.request, known.options) : known;
       if (leaf !== known) {
         leaf.listeners.replace(known.listeners);
+        leaf.listeners.notifyWatches();
         if (this.#leaves.get(known.key) === known) this.#drop(known);
       }
       if (leaf.machine.tick(clock.now(), isWatched)) this.#sign(leaf);
