@@ -5,6 +5,7 @@ import { normaliseService } from '@lictor/mesh/internal';
 import { LictorError, NO_TOKEN } from '@lictor/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { LocalState } from '../local/index.ts';
+import { createMaintenanceRow } from '../local/rows.ts';
 import { FakeCatalog, serviceOf } from '../local/testing/harness.ts';
 import { compareWithCatalog } from './compare.ts';
 import { syncChanges, type SyncDeps } from './sync.ts';
@@ -57,6 +58,21 @@ describe('writing differences to the catalog', () => {
     state.putService(normaliseService(serviceOf({ name: 'a', port: 2 })).service, NO_TOKEN, 'api');
     await running;
     expect(marked(state)).toEqual(['a']);
+  });
+
+  it('keeps the checks of a service that is deregistered during a sync, because it would be healthy without them', async () => {
+    const { state, catalog, deps } = setUp();
+    const check = createMaintenanceRow('n', state.liveServices.get('b'), '');
+    state.putCheck({ check, token: NO_TOKEN, source: 'api' });
+    await syncChanges(deps, NEVER);
+    state.removeService('a');
+    const running = syncChanges(deps, NEVER);
+    state.removeCheck(check.CheckID);
+    state.removeService('b');
+    await running;
+    expect([...catalog.services.keys(), ...catalog.checks.keys()]).toEqual(['b', check.CheckID]);
+    await syncChanges(deps, NEVER);
+    expect([catalog.services.size, catalog.checks.size, state.checks.size]).toEqual([0, 0, 0]);
   });
 
   it('continues with other rows when one is refused', async () => {

@@ -69,8 +69,8 @@ export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<
     record.isDeleted ? removeService(deps, id, record, signal) : sendService(deps, record, signal),
   );
   overwriteRespelled(state.checks);
-  // A service that was registered during this round is sent in the next one, together with its checks.
-  const checks = [...state.checks].filter(([, record]) => !record.isInSync && (record.isDeleted || !isServicePending(state, record)));
+  // The checks of a service that has changed during this round wait for the next one. Removing them first would make the service healthy.
+  const checks = [...state.checks].filter(([, record]) => !record.isInSync && !isServicePending(state, record));
   await inParallel(checks, ([id, record]) => (record.isDeleted ? removeCheck(deps, id, record, signal) : sendCheck(deps, record, signal)));
 }
 
