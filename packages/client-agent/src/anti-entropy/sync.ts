@@ -63,11 +63,14 @@ async function markDifferences(deps: SyncDeps, signal: AbortSignal): Promise<voi
 export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<void> {
   const { state } = deps;
   if (!state.isNodeInSync) await registerNode(deps, signal);
-  overwriteRespelled(state.services);
+  const respelled = overwriteRespelled(state.services);
   const services = [...state.services].filter(([, record]) => !record.isInSync);
   await inParallel(services, ([id, record]) =>
     record.isDeleted ? removeService(deps, id, record, signal) : sendService(deps, record, signal),
   );
+  // The row may belong to a service with another name, which the new token may not write. It would then stay for good.
+  const blocking = respelled.filter(({ successor }) => successor.refusal !== undefined);
+  await inParallel(blocking, ({ former }) => removeService(deps, former.service.ID, former, signal));
   overwriteRespelled(state.checks);
   // The checks of a service that has changed during this round wait for the next one. Removing them first would make the service healthy.
   const checks = [...state.checks].filter(([, record]) => !record.isInSync && !isServicePending(state, record));
@@ -75,16 +78,17 @@ export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<
 }
 
 /** The catalog has one row for `web` and `Web`. While the agent has either, that row is overwritten instead of removed. */
-function overwriteRespelled(rows: Map<string, Row>): void {
+function overwriteRespelled<R extends Row>(rows: Map<string, R>): { readonly former: R; readonly successor: R }[] {
   const removed = [...rows].filter(([, { isDeleted }]) => isDeleted);
-  if (removed.length === 0) return;
+  if (removed.length === 0) return [];
   const live = new Map([...rows].filter(([, { isDeleted }]) => !isDeleted).map(([id, row]) => [id.toLowerCase(), row]));
-  for (const [id] of removed) {
+  return removed.flatMap(([id, former]) => {
     const successor = live.get(id.toLowerCase());
-    if (successor === undefined) continue;
+    if (successor === undefined) return [];
     successor.isInSync = false;
     rows.delete(id);
-  }
+    return [{ former, successor }];
+  });
 }
 
 function isServicePending(state: LocalState, { check }: CheckRecord): boolean {

@@ -201,6 +201,18 @@ describe('anti-entropy', () => {
     expect(writes(test)).toBe(count);
   });
 
+  it('removes the former spelling of a service that the new one may not overwrite', async () => {
+    const test = await start(undefined, { services: [serviceOf({ name: 'web' })] });
+    const { agent, catalog, clock } = test;
+    catalog.refusalOf = (request) =>
+      JSON.stringify(request).includes('"Web"') && catalog.services.has('web') ? new LictorError('permission-denied', 'no') : undefined;
+    test.nextConfig = { ...agent.config(), services: [serviceOf({ name: 'Web' })] };
+    await agent.lifecycle.reload();
+    await test.settle();
+    await clock.advance(1000);
+    expect([...catalog.services.keys()]).toEqual(['Web']);
+  });
+
   it('writes a service whose ID is a property of every object', async () => {
     const { catalog } = await start(undefined, { services: [serviceOf({ name: 'constructor', enable_tag_override: true })] });
     expect([...catalog.services.keys()]).toEqual(['constructor']);
