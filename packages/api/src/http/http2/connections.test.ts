@@ -230,6 +230,18 @@ describe('the limits of HTTP/2', () => {
     expect((await responseOf(upload.end('late'))).body).toBe('true');
   });
 
+  it('replace a connection on which many responses were cut off, however slowly', async () => {
+    const { api, open, session, clock } = await start({}, { logs: { subscribe: () => () => undefined } });
+    for (let round = 0; round < 5; round++) {
+      const streams = Array.from({ length: 100 }, () => open('/v1/agent/monitor'));
+      await expect.poll(() => api.waiting).toBe(100);
+      for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
+      await expect.poll(() => api.waiting).toBe(0);
+      await clock.advance(10_000);
+    }
+    await expect.poll(() => session.closed).toBe(true);
+  });
+
   it('send away a client that resets streams without end (CVE-2023-44487)', async () => {
     const { api, dial, server } = await start();
     const path = '/v1/session/list?index=7';

@@ -39,6 +39,8 @@ const REQUEST_OVERHEAD_BYTES = 4096;
 /** How long an idle client has to close its connection after GOAWAY. */
 const CLOSE_TIMEOUT_MS = 1000;
 const RESETS = { burst: 500, perSecond: 100 };
+/** Node never subtracts the unsent bytes of a reset stream, up to about 1 MiB, from the count that `maxSessionMemory` limits. */
+const MAX_CUT_RESPONSES = 500;
 
 const SESSION_OPTIONS = {
   maxHeaderListPairs: MAX_HEADER_FIELDS,
@@ -133,12 +135,15 @@ function closeWhenIdle(session: ServerHttp2Session, socket: Socket, clock: Clock
   });
 }
 
-/** Sends GOAWAY before a client reaches Node's limit on resets, which would also end the other requests of its connection. */
+/** Sends GOAWAY before a client reaches Node's limits on resets and memory, which would also end the other requests of its connection. */
 function closeAfterManyResets(session: ServerHttp2Session, clock: Clock): void {
   const resets = new TokenBucket(RESETS);
+  let cutResponses = 0;
   session.on('stream', (stream) => {
     stream.once('close', () => {
-      if ((stream.aborted || stream.rstCode !== 0) && !resets.take(clock.monotonic())) session.close();
+      if (!stream.aborted && stream.rstCode === 0) return;
+      if (stream.headersSent) cutResponses++;
+      if (!resets.take(clock.monotonic()) || cutResponses >= MAX_CUT_RESPONSES) session.close();
     });
   });
 }
