@@ -66,6 +66,16 @@ describe.each(PROXIES)('%s gateways that several services share', (kind) => {
     await expectUpdates(mark);
   });
 
+  it('get new routes while one service has a new cluster that Envoy rejects', async () => {
+    const LoadBalancer = { Policy: 'ring_hash', RingHashConfig: { MaximumRingSize: 512 } };
+    await mesh.write({ Kind: 'service-resolver', Name: 'newcomer', LoadBalancer });
+    await writeRoute('newcomer');
+    onTestFinished(() => mesh.remove('http-route', 'newcomer'));
+    await expect.poll(() => ask(port, '/', { headers: { host: 'newcomer' } })).toMatchObject({ status: 503 });
+    await writeRoute('shop', { ResponseFilters: { Headers: [{ Set: { 'x-mark': 'later' } }] } });
+    await expect.poll(() => askShop()).toMatchObject({ status: 200, headers: { 'x-mark': 'later' } });
+  });
+
   it('get updates while one service has a very long name', async () => {
     await mesh.put('/v1/catalog/register', {
       Node: 'other',

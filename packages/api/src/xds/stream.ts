@@ -216,7 +216,7 @@ export class AdsStream {
 
   #use(built: Translation): void {
     const { clock, logger, metrics } = this.#deps;
-    this.#session.update(built.resources);
+    this.#session.update(built.resources, { sharesRoutes: built.snapshot.Gateway?.Edge !== undefined });
     const warnings = [...built.warnings, ...auditWarnings(built.snapshot)];
     for (const warning of warnings) if (!this.#warnings.includes(warning)) logger.warn(warning);
     if (this.#built === undefined) metrics.addSample('xds.server.streamStart', clock.monotonic() - this.#startedMs);

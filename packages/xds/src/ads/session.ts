@@ -28,6 +28,7 @@ export class AdsSession {
   readonly #of: Readonly<Record<ResourceKind, Subscription>>;
   #hasResources = false;
   #hasAccessRules = false;
+  #sharesRoutes = false;
   #sentCount = 0;
 
   constructor(variant: AdsVariant) {
@@ -55,7 +56,9 @@ export class AdsSession {
     return PUSH_ORDER.reduce((sum, kind) => sum + this.#of[kind].unknownBytes(), 0);
   }
 
-  update(resources: EncodedResources): void {
+  /** @param sharesRoutes whether one resource has the routes of unrelated services, as in an ingress or API gateway */
+  update(resources: EncodedResources, { sharesRoutes = false } = {}): void {
+    this.#sharesRoutes = sharesRoutes;
     this.#hasResources = true;
     for (const kind of PUSH_ORDER) this.#of[kind].available = resources[kind] ?? new Map();
   }
@@ -131,9 +134,9 @@ export class AdsSession {
       (name) => clusters.available.has(name) && clusters.wants(name) && clusters.versionOf(name) === '',
     );
     // A working route is not replaced by one to a rejected cluster, unless that is only a mirror. Listeners and filters cannot wait like
-    // that, because they carry the intentions.
-    const hasWorkingRoute = kind === 'routes' && routes.versionOf(resource.name) !== '';
-    return lacking.some((name) => !clusters.isRejected(name) || (hasWorkingRoute && !resource.mirrors?.includes(name)));
+    // that, because they carry the intentions. Neither can shared routes, because one service would stop the updates of all others.
+    const keepsRoute = kind === 'routes' && !this.#sharesRoutes && routes.versionOf(resource.name) !== '';
+    return lacking.some((name) => !clusters.isRejected(name) || (keepsRoute && !resource.mirrors?.includes(name)));
   }
 
   #mayRemove(kind: ResourceKind): boolean {
