@@ -178,6 +178,8 @@ export class MemberTable {
       // Servers of the first release relay records without the feature level. The level cannot fall while a server runs, so the known one
       // is kept.
       const featureLevel = Math.max(record.featureLevel ?? 0, isNewer ? 0 : (row.record.featureLevel ?? 0));
+      // A returning server must not appear as failed before its first heartbeat, or its old status in gossip would force it out again.
+      if (row.record.hasLeft && !record.hasLeft) [row.heardMs, row.addedMs] = [undefined, nowMs];
       row.record = { ...record, featureLevel };
       this.#noteLogHolder(record);
     }
