@@ -107,3 +107,20 @@ describe('a server that was forced to leave while it was cut off', () => {
     expect(other.aliveIds()).toEqual(['a', 'b']);
   });
 });
+
+describe('a forced leave that another server reports', () => {
+  it('counts only once the heartbeats have stopped here too', () => {
+    const [leader, follower, cutOff] = [new MemberTable(record('a')), new MemberTable(record('b')), new MemberTable(record('c'))];
+    exchange(follower, leader);
+    exchange(follower, cutOff);
+    cutOff.updateStatuses(10_000);
+    cutOff.forceLeave('b');
+    const statuses = [0, 10_000].map((nowMs) => {
+      leader.updateStatuses(nowMs);
+      leader.receive(cutOff.heartbeat(), nowMs);
+      leader.updateStatuses(nowMs);
+      return leader.members(nowMs).find(({ id }) => id === 'b')?.status;
+    });
+    expect(statuses).toEqual(['alive', 'left']);
+  });
+});

@@ -148,6 +148,8 @@ export class MemberTable {
 
   /** Whether to take a relayed record. Former servers are not added, because the tables would teach each other forgotten rows forever. */
   #isRelevant({ id, hasLeft }: MemberRecord, alive: readonly string[]): boolean {
+    // A server that leaves says so itself. The sender may have given up on a living one only because it was cut off from it.
+    if (hasLeft && this.#rows.get(id)?.status === 'alive') return false;
     if (this.#rows.has(id) || alive.includes(id) || this.log.isPeer(id)) return true;
     // A failed server may be the only sign of an existing cluster, beside which no second one must be bootstrapped.
     return this.#self.clusterId === '' && !hasLeft && this.#rows.size < MAX_MEMBERS;
