@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { keepProcessAlive } from '@lictor/base/system';
 import { commandTable } from './commands/table.ts';
 import { type Command, describeError, EXIT } from './framework/command.ts';
 import { dispatch } from './framework/dispatch.ts';
@@ -7,8 +8,6 @@ import { ProcessOutput } from './framework/output.ts';
 import { handleSignals, onSignal, setDefaultSignals } from './framework/signals.ts';
 import { surviveShortages } from './framework/uncaught.ts';
 
-/** The interval of a timer that keeps the process alive: the SDK's timers do not, and a command that only waits must not end. */
-const KEEP_ALIVE_MS = 2 ** 31 - 1;
 const COMPLETION_FLAGS = new Set([
   '-autocomplete-install',
   '--autocomplete-install',
@@ -33,15 +32,14 @@ export async function main(onStarted?: () => void): Promise<never> {
   };
   const stdout = new ProcessOutput(1, onOutputError);
   const stderr = new ProcessOutput(2, onOutputError);
-  const keepAlive = setInterval(() => undefined, KEEP_ALIVE_MS);
-  const exitCode = await runCommandLine(process.argv.slice(2), processIo({ stdout, stderr, signal, onStarted }), (command) => {
+  const finished = runCommandLine(process.argv.slice(2), processIo({ stdout, stderr, signal, onStarted }), (command) => {
     running = command;
     if (!command.handlesSignals) return;
     handleSignals(command, stop);
     for (const output of [stdout, stderr]) output.stopBlocking(command);
     if (command.outlives !== undefined) surviveShortages(stderr);
   });
-  clearInterval(keepAlive);
+  const exitCode = await keepProcessAlive(finished);
   const stopping = running?.outlives === undefined ? stopRequested(stop) : Promise.resolve();
   await Promise.race([Promise.all([stdout.flushed(), stderr.flushed()]), stopping.then(() => after(DRAIN_MS))]);
   process.exit(exitCode);
