@@ -84,7 +84,7 @@ export class Http2Responder implements Responder {
     return !this.#stream.writableEnded;
   }
 
-  /** Limits the time for which a client can leave an answer unread, or go on sending a body that nobody reads. */
+  /** Limits the time for which a client can leave an answer unread, or go on sending a body that the agent discards. */
   #restartDeadline(): void {
     this.#deadline?.cancel();
     this.#deadline = this.#clock.setTimer(KEEP_ALIVE_TIMEOUT_MS, () => this.destroy());
