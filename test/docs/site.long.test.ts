@@ -23,8 +23,9 @@ describe.skipIf(findChromium() === undefined)('the site of the manual, below a p
   }, BUILD_TIMEOUT_MS);
   beforeEach(async () => {
     tab = await Tab.open(browser, address);
-    // The navigation reacts only when the page's scripts have arrived.
-    await tab.page.waitForLoadState('networkidle');
+    await tab.page.locator('[data-hydrated]').first().waitFor({ state: 'attached' });
+    // An entry of a group that is still sliding open can move away between the press and the release of a click.
+    await tab.page.addStyleTag({ content: '* { transition: none !important; }' });
   });
   // The problems include each request to another host.
   afterEach(() => expect(tab.problems).toEqual([]));
