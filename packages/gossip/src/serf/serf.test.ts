@@ -147,6 +147,9 @@ describe('force-leave', () => {
 });
 
 describe('user events', () => {
+  const eventNames = (cluster: SerfCluster, member: string): string[] =>
+    cluster.events(member).flatMap((event) => (event.type === 'user-event' ? [event.event.name] : []));
+
   it('reach every member exactly once despite lost datagrams', () => {
     const cluster = new SerfCluster({ seed: 9, nodes: 30, network: { lossRate: 0.2 } }).formed();
     cluster.do('n7', (core, nowMs) => core.userEvent('deploy', bytes('v2'), false, nowMs)).pass(90_000);
@@ -171,9 +174,27 @@ describe('user events', () => {
         .pass(5000)
         .do('n1', (core, nowMs) => core.userEvent('new', bytes(''), false, nowMs))
         .pass(3000);
-      const names = cluster.events('late').flatMap((event) => (event.type === 'user-event' ? [event.event.name] : []));
-      expect(names).toEqual(ignoresOldEvents ? ['new'] : ['old', 'new']);
+      expect(eventNames(cluster, 'late')).toEqual(ignoresOldEvents ? ['new'] : ['old', 'new']);
     }
+  });
+
+  it('are not replayed to a restarted member that the pool contacts before it has joined', () => {
+    const cluster = new SerfCluster({ seed: 11, nodes: 3, serf: { ignoresOldEvents: true } }).formed();
+    cluster.do('n1', (core, nowMs) => core.userEvent('old', bytes(''), false, nowMs)).pass(5000);
+    cluster.sim.kill('n3');
+    cluster.sim.add('n3', cluster.sim.node('n3').address);
+    expect(cluster.sim.until(() => cluster.core('n3').members().length === 3, HOUR_MS)).toBe(true);
+    cluster.do('n1', (core, nowMs) => core.userEvent('new', bytes(''), false, nowMs)).pass(60_000);
+    expect(eventNames(cluster, 'n3')).toEqual(['old', 'new']);
+  });
+
+  it('reach a member that has missed them during a partition', () => {
+    const cluster = new SerfCluster({ seed: 11, nodes: 3, serf: { ignoresOldEvents: true } }).formed();
+    cluster.sim.network.partition(1, [cluster.sim.node('n3').address]);
+    cluster.do('n1', (core, nowMs) => core.userEvent('deploy', bytes(''), false, nowMs)).pass(180_000);
+    cluster.sim.network.heal();
+    cluster.pass(180_000);
+    expect(eventNames(cluster, 'n3')).toEqual(['deploy']);
   });
 
   it('that may be coalesced are delivered once per name, with the last payload', () => {

@@ -44,6 +44,7 @@ export class Serf {
   #nowMs: number;
   #reapMs: number;
   #reconnectMs: number;
+  #hasMerged = false;
 
   constructor(options: SerfOptions, deps: SerfDeps, nowMs: number) {
     this.#options = options;
@@ -259,7 +260,7 @@ export class Serf {
           if (message !== undefined) this.#handleMessage(message);
         });
       case 'app-state':
-        return this.#decoded(() => this.#merge(event.payload, event.join));
+        return this.#decoded(() => this.#merge(event.payload, event.join && event.isReconnect !== true));
     }
   }
 
@@ -339,7 +340,9 @@ export class Serf {
     const leftMembers = new Set(left);
     for (const [node, time] of statusTimes)
       this.#handleIntent(leftMembers.has(node) ? { type: 'leave-intent', time, node, prune: false } : { type: 'join-intent', time, node });
-    if (join && this.#options.ignoresOldEvents) this.#events.ignoreBefore(eventTime);
+    // The first exchange counts as a join, because the pool may contact a restarted member before that member joins.
+    if ((join || !this.#hasMerged) && this.#options.ignoresOldEvents) this.#events.ignoreBefore(eventTime);
+    this.#hasMerged = true;
     if (eventTime > 0) this.#events.clock.witness(eventTime - 1);
     for (const event of events) this.#events.take(event, this.#nowMs);
   }

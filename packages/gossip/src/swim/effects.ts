@@ -31,7 +31,8 @@ export type SwimEvent =
   /** A direct probe was answered. */
   | { readonly type: 'rtt'; readonly node: NodeView; readonly rttMs: number; readonly payload: Uint8Array }
   | { readonly type: 'app'; readonly from: Address; readonly payload: Uint8Array }
-  | { readonly type: 'app-state'; readonly join: boolean; readonly payload: Uint8Array };
+  /** `isReconnect` is true when the peer was considered dead until this exchange. */
+  | { readonly type: 'app-state'; readonly join: boolean; readonly isReconnect?: boolean; readonly payload: Uint8Array };
 
 /** Information for logs and metrics. The protocol does not depend on it. */
 export type Notice =

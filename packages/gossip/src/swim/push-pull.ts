@@ -82,8 +82,9 @@ export class PushPull {
   #merge(theirs: PushPullMessage, join: boolean): void {
     // The pool already knows what a new member learns from it, and a large table would fill that member's broadcasts for many minutes.
     const rebroadcasts = this.#state.table.size > 1 || theirs.members.length <= LARGE_POOL;
+    const isReconnect = this.#state.table.get(theirs.from)?.state === 'dead';
     for (const record of theirs.members) handleRecord(this.#state, record, rebroadcasts);
-    this.#state.event({ type: 'app-state', join, payload: theirs.app });
+    this.#state.event({ type: 'app-state', join, isReconnect, payload: theirs.app });
   }
 
   /**
