@@ -2,6 +2,8 @@
 
 /** Returns the message of an error, or the text of any other thrown value. */
 export function messageOf(thrown: unknown): string {
+  // Node gives no message to the error of a connection that has failed at every address of a host.
+  if (thrown instanceof AggregateError && thrown.message === '') return thrown.errors.map(messageOf).join('; ');
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 

@@ -1,4 +1,5 @@
 import type { LogFields, LogLevel } from '../ports/logger.ts';
+import { messageOf } from '../unknown.ts';
 
 // These functions write log lines as HashiCorp's hclog does, so that tools for Consul's logs read ours. They return no line end.
 
@@ -65,7 +66,7 @@ function textOf(value: unknown): string {
 
 /** An object passes through its `toJSON`, by which a secret turns into `<hidden>` at any depth. */
 function jsonOf(value: unknown): unknown {
-  if (value instanceof Error) return value.message;
+  if (value instanceof Error) return messageOf(value);
   if (typeof value === 'bigint' || value === undefined) return String(value);
   if (typeof value !== 'object' || value === null) return value;
   try {
