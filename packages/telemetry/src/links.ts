@@ -35,7 +35,7 @@ export class Link {
       this.#stream?.destroy();
       this.#openedMs = this.#clock.monotonic();
       try {
-        this.#stream = this.#open().on('error', (error) => this.#failed(error.message));
+        this.#stream = this.#open().on('error', (error) => this.#failed(messageOf(error)));
       } catch (error) {
         this.#failed(messageOf(error));
       }

@@ -19,6 +19,13 @@ function createRegistry(clock: FakeClock, options: Partial<RegistryOptions> = {}
 }
 
 describe('the metrics of an interval', () => {
+  it('have no leading dot when the prefix is empty', () => {
+    const registry = createRegistry(new FakeClock(), { prefix: '', prefixFilter: ['-raft'] });
+    for (const name of ['rpc.request', 'raft.apply', 'rpc.server.call']) registry.incrCounter(name);
+    registry.setGauge('runtime.alloc_bytes', 5);
+    expect(registry.json()).toMatchObject({ Counters: [{ Name: 'rpc.request' }], Gauges: [{ Name: 'vm.runtime.alloc_bytes' }] });
+  });
+
   it('have go-metrics’ form, with the last complete interval first', async () => {
     const clock = new FakeClock(Date.UTC(2026, 10, 21, 5, 49, 10));
     const registry = createRegistry(clock);

@@ -146,7 +146,7 @@ export class MetricsRegistry implements Metrics {
   #nameOf(name: string): string {
     let full = this.#names.get(name);
     if (full === undefined) {
-      const prefixed = `${this.#options.prefix}.${name}`;
+      const prefixed = withPrefix(this.#options.prefix, name);
       full = this.#filter(prefixed) ? prefixed : '';
       this.#names.set(name, full);
     }
@@ -157,11 +157,15 @@ export class MetricsRegistry implements Metrics {
     if (this.#options.disableHostname) return this.#nameOf(name);
     let full = this.#gaugeNames.get(name);
     if (full === undefined) {
-      full = `${this.#options.prefix}.${this.#options.hostname}.${name}`;
+      full = withPrefix(this.#options.prefix, `${this.#options.hostname}.${name}`);
       this.#gaugeNames.set(name, full);
     }
     return full;
   }
+}
+
+function withPrefix(prefix: string, name: string): string {
+  return prefix === '' ? name : `${prefix}.${name}`;
 }
 
 function intervalStart(nowMs: number): number {
@@ -170,7 +174,7 @@ function intervalStart(nowMs: number): number {
 
 /** As in Consul, `rpc.server.call` is dropped unless a rule has exactly its name. Such a rule comes first, and so wins over this one. */
 function withOptInRules(rules: readonly string[], prefix: string): readonly string[] {
-  return [...rules, `-${prefix}.rpc.server.call`];
+  return [...rules, `-${withPrefix(prefix, 'rpc.server.call')}`];
 }
 
 /** Returns true when a metric is kept. */
