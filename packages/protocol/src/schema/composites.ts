@@ -114,7 +114,8 @@ function readFields(source: object, { fields, names, ignoresKey }: Reading, cont
     const earlier = spellings.get(name);
     if (isTyped && earlier !== undefined) throw new DecodeError([...context.path, key], `${key} was already set as ${earlier}`);
     spellings.set(name, key);
-    if (schema.isOptional && (value === null || value === undefined)) continue;
+    // A null under another spelling of a field does not erase its value.
+    if ((schema.isOptional || earlier !== undefined) && (value === null || value === undefined)) continue;
     if (isTyped) readTypedField(found, name, () => schema.decode(value, descend(context, key)), context);
     else found[name] = schema.decode(value, descend(context, name));
   }

@@ -321,3 +321,9 @@ describe('random input', () => {
     expect(once.Connect?.SidecarService?.Proxy?.Upstreams[0]).toMatchObject({ DestinationName: 'db', LocalBindPort: 0, Config: null });
   });
 });
+
+it('keeps the value of a field when a client also sends null under another spelling', () => {
+  const Check = { Args: ['true'], ScriptArgs: null };
+  const decoded = decode(serviceDefinition, { EnableTagOverride: true, enable_tag_override: null, Check });
+  expect(decoded).toMatchObject({ EnableTagOverride: true, Check: { ScriptArgs: ['true'] } });
+});
