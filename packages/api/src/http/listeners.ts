@@ -139,6 +139,8 @@ function configure<S extends HttpServer>(server: S): S {
     const status = CLIENT_ERRORS[error.code ?? ''] ?? '400 Bad Request';
     const head = 'Content-Type: text/plain; charset=utf-8\r\nX-Content-Type-Options: nosniff\r\nConnection: close';
     socket.end(`HTTP/1.1 ${status}\r\n${head}\r\n\r\n${status}`);
+    // Node reports a timeout only once, so a client that never closes its side would keep the connection forever.
+    if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT') socket.once('finish', () => socket.destroy());
   });
   return server;
 }

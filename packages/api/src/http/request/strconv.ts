@@ -22,6 +22,11 @@ export function parseUint(text: string): bigint {
   return value;
 }
 
+/** Parses `?cas=`. No row has an index as high as 2^53, so all such values fail the comparison alike. */
+export function parseCasIndex(text: string): number {
+  return Math.min(Number(parseUint(text)), Number.MAX_SAFE_INTEGER);
+}
+
 function refuse(text: string, why: string): LictorError {
   return new LictorError('rejected', `strconv.ParseUint: parsing ${JSON.stringify(text)}: ${why}`);
 }

@@ -8,7 +8,7 @@ import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { decodeJson, readJson, readJsonBody } from '../request/json-body.ts';
 import { readOptions } from '../request/read-options.ts';
-import { parseUint } from '../request/strconv.ts';
+import { parseCasIndex } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 import { plainRead } from './read.ts';
@@ -111,7 +111,7 @@ function splitPath(pathSuffix: string): { readonly kind: string; readonly name: 
 
 function parseCas(request: ApiRequest): { readonly cas?: number } {
   const text = request.query.get('cas');
-  return text === '' ? {} : { cas: Number(parseUint(text)) };
+  return text === '' ? {} : { cas: parseCasIndex(text) };
 }
 
 /**

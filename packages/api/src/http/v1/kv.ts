@@ -8,7 +8,7 @@ import type { ApiRequest } from '../request/api-request.ts';
 import { readBody } from '../request/body.ts';
 import { refuseNamespace } from '../request/enterprise.ts';
 import { readOptions } from '../request/read-options.ts';
-import { parseUint } from '../request/strconv.ts';
+import { parseCasIndex, parseUint } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, pureRead, type Route } from '../routing/route.ts';
 import { serializeKvEntries, serializeKvEntry } from '../serializers/kv.ts';
@@ -64,7 +64,7 @@ async function put(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   if (key === '') throw badRequest('Missing key name');
   refuseConflicts(request, ['cas', 'acquire', 'release']);
   const flags = query.has('flags') ? parseUint(query.get('flags')) : 0n;
-  const index = query.has('cas') ? Number(parseUint(query.get('cas'))) : 0;
+  const index = query.has('cas') ? parseCasIndex(query.get('cas')) : 0;
   const limit = request.config.limits.kvMaxValueBytes;
   const value = await readBody(request.message, limit, (size) => tooLargeText(size, limit));
   const operation = putOperation(request);
@@ -86,7 +86,7 @@ async function remove(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
   refuseConflicts(request, ['recurse', 'cas']);
   if (!query.has('recurse') && key === '') throw badRequest('Missing key name');
   const operation: KvOperation = query.has('cas') ? 'delete-cas' : query.has('recurse') ? 'delete-tree' : 'delete';
-  const index = query.has('cas') ? Number(parseUint(query.get('cas'))) : 0;
+  const index = query.has('cas') ? parseCasIndex(query.get('cas')) : 0;
   const entry = { Key: key, Value: NO_VALUE, Flags: 0, Session: '', ModifyIndex: index };
   const applied = await write('KVS.Apply', { operation, entry }, request, deps);
   return operation === 'delete-cas' ? booleanReply(applied) : TRUE_REPLY;

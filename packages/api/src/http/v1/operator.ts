@@ -6,7 +6,7 @@ import type { ApiRequest } from '../request/api-request.ts';
 import { refuseNamespace, refusePartition } from '../request/enterprise.ts';
 import { readJsonBody } from '../request/json-body.ts';
 import { readOptions } from '../request/read-options.ts';
-import { parseUint } from '../request/strconv.ts';
+import { parseCasIndex } from '../request/strconv.ts';
 import { write } from '../request/write.ts';
 import { acl, type Route } from '../routing/route.ts';
 import { autopilotConfigurationJson, autopilotHealthJson, autopilotStateJson } from '../serializers/autopilot.ts';
@@ -90,7 +90,7 @@ async function configure(request: ApiRequest, deps: ApiDeps): Promise<Reply> {
 function parseCas(request: ApiRequest): { readonly cas?: number } {
   if (!request.query.has('cas')) return {};
   try {
-    return { cas: Number(parseUint(request.query.get('cas'))) };
+    return { cas: parseCasIndex(request.query.get('cas')) };
   } catch (thrown) {
     throw badRequest(`Error parsing cas value: ${LictorError.from(thrown).message}`);
   }
