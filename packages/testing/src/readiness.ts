@@ -17,16 +17,25 @@ export async function knowsLeader(client: LictorClient): Promise<boolean> {
   return (await client.status.leader().catch(() => '')) !== '';
 }
 
-/** Returns the server that all of these name as their leader. */
+interface LeaderOptions<Server> {
+  readonly signal?: AbortSignal;
+  /** Default: all servers can reach each other. */
+  readonly areConnected?: (one: Server, other: Server) => boolean;
+}
+
+/** Returns the server that is connected to a majority of these, and that all connected servers name as their leader. */
 export async function agreedLeader<Server extends { readonly name: string; readonly client: LictorClient }>(
   servers: readonly Server[],
-  options: { readonly signal?: AbortSignal } = {},
+  { areConnected = () => true, ...options }: LeaderOptions<Server> = {},
 ): Promise<Server | undefined> {
   const answers = servers.map(({ client }) =>
     client.operator.raftConfiguration({ consistency: 'stale', ...options }).catch(() => undefined),
   );
   const named = (await Promise.all(answers)).map((answer) => answer?.Servers.find(({ Leader }) => Leader)?.Node);
-  return servers.find(({ name }) => named.every((each) => each === name));
+  return servers.find((candidate) => {
+    const votes = servers.flatMap((server, at) => (areConnected(candidate, server) ? [named[at]] : []));
+    return votes.length * 2 > servers.length && votes.every((name) => name === candidate.name);
+  });
 }
 
 /** Polls a condition until it has a value. @throws Error with the text `failure` when `performance.now()` has passed the deadline */

@@ -112,6 +112,40 @@ describe('a cluster in this process', () => {
     );
   });
 
+  it('finds the leader of the majority while the old one is isolated', async () => {
+    const cluster = await start({ servers: 3, faults: true });
+    const old = await cluster.leader();
+    cluster.faults.isolate(old);
+    expect((await cluster.leader()).name).not.toBe(old.name);
+  });
+
+  it('stops an agent that is still starting', async () => {
+    const { agent } = await start();
+    await agent.kill();
+    await Promise.allSettled([agent.start(), agent.start(), agent.stop()]);
+    expect(agent.isRunning).toBe(false);
+    await expect(agent.start()).resolves.toBeUndefined();
+  });
+
+  it('fails a compare-and-set with the highest possible index', async () => {
+    const { agent } = await start();
+    const response = await fetch(`${agent.httpAddress}/v1/kv/a?cas=${2n ** 64n - 1n}`, { method: 'PUT' });
+    expect(await response.text()).toBe('false');
+  });
+
+  it('reports why it cannot start', async () => {
+    await expect(start({ servers: 0 })).rejects.toThrow('a cluster needs at least one server, not 0');
+    await expect(start({ clients: 1, hclOf: (name) => (name === 'client-1' ? 'nonsense = 1' : '') })).rejects.toThrow('nonsense');
+  });
+
+  it('stops a sidecar that never becomes ready', async () => {
+    const { agent } = await start({ hcl: 'connect { enabled = false }' });
+    const outcome = agent.addService({ name: 'web' }).catch(String);
+    await until(async () => 'web' in (await agent.client.agent.services()));
+    await agent.stop();
+    expect(await outcome).toContain('Error');
+  });
+
   it('shows in the catalog which agents failed and which left', async () => {
     const cluster = await start({ clients: 2 });
     const [server] = cluster.servers;

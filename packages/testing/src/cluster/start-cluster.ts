@@ -79,10 +79,18 @@ export class LocalCluster {
     return first;
   }
 
-  /** Returns the leader when all running servers agree on it. @throws Error after a timeout */
+  /**
+   * Returns the leader when all running servers that can reach it agree on it. A leader that faults have cut off from the majority does
+   * not count. @throws Error after a timeout
+   */
   async leader(): Promise<TestAgent> {
-    const running = this.servers.filter(({ isRunning }) => isRunning);
-    return waitFor('the servers agree on a leader', () => agreedLeader(running));
+    const { faults } = this.#parts;
+    return waitFor('the servers agree on a leader', () =>
+      agreedLeader(
+        this.servers.filter(({ isRunning }) => isRunning),
+        { areConnected: (one, other) => faults?.areConnected(one, other) ?? true },
+      ),
+    );
   }
 
   /** Resolves when all running client agents can reach the leader. @throws Error after a timeout */
@@ -142,6 +150,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
 /** Creates the agents without starting them. */
 async function createCluster(options: ClusterOptions): Promise<LocalCluster> {
   const { servers = 1, clients = 0, hcl = '', onLog } = options;
+  if (!(servers >= 1)) throw new RangeError(`a cluster needs at least one server, not ${servers}`);
   const folder = await mkdtemp(join(tmpdir(), 'lictor-testing-'));
   const plans = await planAgents(folder, servers, clients);
   const members = plans.map((plan) => ({ ...plan, isServer: plan.expect > 0 }));

@@ -45,7 +45,7 @@ export interface TestService {
   readonly id?: string;
   /** The local port of an upstream. @throws RangeError when there is no upstream of that name */
   upstreamPort(name: string): number;
-  /** Deregisters the service and stops its sidecar. */
+  /** Stops the sidecar, and deregisters the service if its agent is running. */
   stop(): Promise<void>;
 }
 
@@ -67,6 +67,7 @@ export class TestAgent {
   /** The IDs of the instances that have been added or are being added. */
   readonly #ids = new Set<string>();
   #agent: EmbeddedAgent | undefined;
+  #starting: { readonly done: Promise<unknown>; readonly cancel: AbortController } | undefined;
   /** The clients of the agent's present run, by token. They are closed with the agent, because agents limit the connections from one address. */
   readonly #clients = new Map<string | undefined, LictorClient>();
 
@@ -102,12 +103,17 @@ export class TestAgent {
   /** Starts the agent, with its earlier data if it ran before. */
   async start(): Promise<void> {
     if (this.#agent !== undefined) return;
-    const { hcl, timing, machine, onLog } = this.#plan;
-    this.#agent = await startEmbeddedAgent({ hcl, serverTiming: timing, machine, ...(onLog !== undefined && { onLog }) });
+    const cancel = new AbortController();
+    this.#starting ??= { cancel, done: this.#launch(cancel.signal).finally(() => (this.#starting = undefined)) };
+    await this.#starting.done;
   }
 
   /** Stops the agent without a leave, as a crash does. The other agents must detect that. */
   async kill(): Promise<void> {
+    if (this.#starting !== undefined) {
+      this.#starting.cancel.abort();
+      await Promise.allSettled([this.#starting.done]);
+    }
     const [agent, clients] = [this.#agent, [...this.#clients.values()]];
     this.#agent = undefined;
     this.#clients.clear();
@@ -143,6 +149,11 @@ export class TestAgent {
     await this.kill();
   }
 
+  async #launch(signal: AbortSignal): Promise<void> {
+    const { hcl, timing, machine, onLog } = this.#plan;
+    this.#agent = await startEmbeddedAgent({ hcl, serverTiming: timing, machine, signal, ...(onLog !== undefined && { onLog }) });
+  }
+
   #freeId(name: string): string {
     let id = name;
     for (let number = 2; this.#ids.has(id); number++) id = `${name}-${number}`;
@@ -175,9 +186,8 @@ export class TestAgent {
         },
       },
     });
+    if (!this.isRunning) throw new Error(`${this.name} stopped while ${id} was being added`);
     const proxy = createSidecar(id, createAgentControlPlane(client), this.#plan.machine.clock);
-    proxy.start();
-    await proxy.ready;
     const service: TestService & { readonly id: string } = {
       name,
       id,
@@ -189,6 +199,11 @@ export class TestAgent {
       stop: () => this.#stopService(service, id, proxy),
     };
     this.#services.add(service);
+    proxy.start();
+    await proxy.ready.catch(async (error: unknown) => {
+      await service.stop();
+      throw error;
+    });
     return service;
   }
 

@@ -76,13 +76,20 @@ export class Faults {
   }
 
   /**
-   * Makes all writes to a server's log and snapshots fail. The server stops taking part in Raft, also after `heal`, until it is killed
-   * and started again. @throws RangeError for a client agent, which has no log
+   * Makes all writes to a server's log and snapshots fail. The server forwards its calls until `heal`, and then recovers.
+   * @throws RangeError for a client agent, which has no log
    */
   failDisk(agent: Named, fault: DiskFault = 'failing'): void {
     const disk = this.#disks.get(agent.name);
     if (disk === undefined) throw new RangeError(`${agent.name} is no server: it keeps no log`);
     disk.fault = fault;
+  }
+
+  /** Whether two agents can reach each other in both directions. */
+  areConnected(one: Named, other: Named): boolean {
+    if (one.name === other.name) return true;
+    const links = [this.#links.between(one.name, other.name), this.#links.between(other.name, one.name)];
+    return links.every(({ faults }) => !faults.isCut && !faults.isRefusing);
   }
 
   /** Removes all faults from links and disks. */
