@@ -10,9 +10,9 @@ import { systemClock, systemRandom } from '@lictor/base/system';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createAuthority, issueCertificate } from '../certificates/authority.ts';
-import { connectToKubernetes } from './client.ts';
+import { connectToKubernetes, MAX_CONNECTIONS } from './client.ts';
 import { Informer } from './informer.ts';
-import { SECRETS } from './resources.ts';
+import { LEASES, SECRETS } from './resources.ts';
 
 const NAME = { namespace: 'n', name: 'a' };
 const secret = (name: string, resourceVersion: string) => ({ metadata: { namespace: 'n', name, resourceVersion } });
@@ -64,6 +64,19 @@ async function start() {
 }
 
 describe('a request', () => {
+  it('for the lease or for reading does not wait for stalled writes', async () => {
+    const { kube, next } = await start();
+    for (let count = 0; count < MAX_CONNECTIONS; count++) {
+      kube.patch(SECRETS, NAME, {}).catch(() => undefined);
+      await next();
+    }
+    for (const send of [() => kube.get(SECRETS, NAME), () => kube.replace(LEASES, { metadata: NAME })]) {
+      const answer = send();
+      (await next()).response.end(JSON.stringify({ metadata: NAME }));
+      expect(await answer).toEqual({ metadata: NAME });
+    }
+  });
+
   it.each([429, 503])('is repeated after the pause that an answer with the status %d asks for', async (status) => {
     const { kube, next, pause } = await start();
     const read = kube.get(SECRETS, NAME);

@@ -6,7 +6,7 @@ import { KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { type Clock, isObject, retryAfterMs, sleep } from '@lictor/base';
 import { lookupHost, readAnswer, systemClock } from '@lictor/base/system';
 import { isNotFound, type KubeApi, KubeError, type ObjectList, type Selection, type WatchEvents } from './kube-api.ts';
-import type { KubeObject, ObjectName, ResourceType } from './resources.ts';
+import { type KubeObject, LEASES, type ObjectName, type ResourceType } from './resources.ts';
 
 /** The name under which the API server records the fields that Lictor has written. */
 const FIELD_MANAGER = 'lictor';
@@ -15,7 +15,8 @@ const PAGE_SIZE = 100;
 /** A whole page of objects of the largest size that etcd stores fits into this. */
 const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 const IDLE_TIMEOUT_MS = 30_000;
-const MAX_CONNECTIONS = 16;
+/** The size of each of the two pools of connections. */
+export const MAX_CONNECTIONS = 16;
 /** The API server ends a watch after this time, and sends a bookmark just before. A longer silence means that it has failed. */
 const WATCH_SECONDS = 90;
 /** TCP's probes notice sooner that the machine of the API server has gone. */
@@ -67,7 +68,8 @@ export class KubeClient implements KubeApi {
   readonly #config: KubeConfig;
   readonly #deps: KubeClientDeps;
   readonly #server: string;
-  readonly #connections: Agent | undefined;
+  /** Writes can wait for the slow webhooks of others. They must not hold up the lease, or the reads that the admission of a pod needs. */
+  readonly #pools: Readonly<Record<'urgent' | 'writes', Agent>> | undefined;
 
   constructor(config: KubeConfig, deps: KubeClientDeps) {
     const cluster = config.getCurrentCluster();
@@ -75,8 +77,9 @@ export class KubeClient implements KubeApi {
     this.#config = config;
     this.#deps = deps;
     this.#server = cluster.server;
+    const createPool = (): Agent => new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS });
     // The official client's own agent knows the way through a kubeconfig's proxy.
-    this.#connections = cluster.proxyUrl ? undefined : new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS });
+    this.#pools = cluster.proxyUrl ? undefined : { urgent: createPool(), writes: createPool() };
   }
 
   async serves(type: ResourceType): Promise<boolean> {
@@ -148,7 +151,8 @@ export class KubeClient implements KubeApi {
   }
 
   close(): void {
-    this.#connections?.destroy();
+    this.#pools?.urgent.destroy();
+    this.#pools?.writes.destroy();
   }
 
   async #send<Answer>(method: string, path: string, body?: object, contentType?: string): Promise<Answer> {
@@ -179,8 +183,9 @@ export class KubeClient implements KubeApi {
     const headers = { accept: 'application/json', 'content-type': contentType, 'content-length': Buffer.byteLength(sent) };
     const options: RequestOptions = { method, headers };
     await this.#config.applyToHTTPSOptions(options);
+    const pool = method === 'GET' || path.startsWith(groupPath(LEASES)) ? this.#pools?.urgent : this.#pools?.writes;
     // A watch has a connection of its own, because a few of them would fill the pool.
-    const agent = (isWatch ? undefined : this.#connections) ?? options.agent;
+    const agent = (isWatch ? undefined : pool) ?? options.agent;
     const timeout = IDLE_TIMEOUT_MS + (isWatch ? WATCH_SECONDS * 1000 : 0);
     const outgoing = request(this.#server + path, { ...options, agent, timeout, lookup: lookupHost });
     let current: IncomingMessage | ClientRequest = outgoing;
