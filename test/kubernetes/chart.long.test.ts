@@ -342,13 +342,16 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
       await kube.create(PODS, { ...pod, metadata: { namespace, name: 'controller', labels: podLabels } });
       const ofAnother = { ...labels, [`${GROUP}/release-namespace`]: 'elsewhere' };
       for (const metadata of [
-        { namespace: shop, name: 'ours', labels },
-        { namespace: shop, name: 'theirs', labels: ofAnother },
+        { namespace: shop, name: 'ours', labels: { ...labels, [`gateway.${GROUP}/name`]: 'ours' } },
+        { namespace: shop, name: 'theirs', labels: { ...ofAnother, [`gateway.${GROUP}/name`]: 'theirs' } },
       ]) {
         await kube.create(DEPLOYMENTS, { metadata, spec: deployment });
         await kube.create(SERVICES, { metadata, spec: { ports: [{ port: 80 }] } });
         await kube.create(SERVICE_ACCOUNTS, { metadata });
       }
+      const spec = { type: 'ExternalName', externalName: 'db.service.consul' };
+      await kube.create(SERVICES, { metadata: { namespace, name: 'synced', labels: { ...labels, consul: 'true' } }, spec });
+      await kube.create(SERVICES, { metadata: { namespace, name: 'taken-over', labels }, spec });
 
       const clock = new FakeClock(Date.now());
       const done = cleanUp({ ...context, clock });
@@ -367,6 +370,7 @@ describe.runIf(hasKubernetes() && missingPrograms(HELM, KUBECTL).length === 0)('
         ['other'],
       ]);
       for (const type of [DEPLOYMENTS, SERVICES, SERVICE_ACCOUNTS]) expect(await namesIn(type, shop)).toEqual(['theirs']);
+      expect(await namesIn(SERVICES, namespace)).toEqual(['taken-over']);
 
       await kube.delete(CLASSES, { name: 'other' });
       await cleanUp(context);

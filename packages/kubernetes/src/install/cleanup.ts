@@ -15,7 +15,9 @@ import {
 import { GROUP, namesOf, releaseLabels } from '../common/names.ts';
 import { CONTROLLER_NAME } from '../gateway/classes.ts';
 import { EXPERIMENTAL_GROUP, GATEWAY_GROUP, type GatewayClass } from '../gateway/objects.ts';
+import { isOwnObject } from '../gateway/workload.ts';
 import { finalizerOf } from '../resources/kinds.ts';
+import { isExternalCopy } from '../sync/to-kubernetes.ts';
 import type { InstallDeps } from './setup.ts';
 
 const INSTALLED_BY_LICTOR = `${GROUP}/installed-by=lictor`;
@@ -49,8 +51,9 @@ export async function cleanUp(deps: InstallDeps): Promise<void> {
   const labelSelector = Object.entries(releaseLabels(settings))
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
-  for (const type of [DEPLOYMENTS, SERVICES, SERVICE_ACCOUNTS, GATEWAY_CLASSES, MESHES, SECRETS])
-    await deleteAll(type, { labelSelector }, deps);
+  // A Service that a person has taken over from catalog sync still has the labels of the release.
+  await deleteAll(SERVICES, { labelSelector }, deps, (service) => isOwnObject(settings, service) || isExternalCopy(service, settings));
+  for (const type of [DEPLOYMENTS, SERVICE_ACCOUNTS, GATEWAY_CLASSES, MESHES, SECRETS]) await deleteAll(type, { labelSelector }, deps);
   await removeGatewayApi(deps);
   await kube.delete(LEASES, { namespace, name: namesOf(settings).controller });
   // Helm leaves the Job of a hook that has failed.
@@ -117,10 +120,15 @@ async function removeGatewayApi(deps: InstallDeps): Promise<void> {
   for (const definition of items.filter(({ spec }) => spec.group === GATEWAY_GROUP)) await remove(DEFINITIONS, definition, deps);
 }
 
-async function deleteAll(type: ResourceType, selection: Selection, deps: InstallDeps): Promise<void> {
+async function deleteAll<T extends KubeObject>(
+  type: ResourceType<T>,
+  selection: Selection,
+  deps: InstallDeps,
+  isOwn: (object: T) => boolean = () => true,
+): Promise<void> {
   if (!(await deps.kube.serves(type))) return;
   const { items } = await deps.kube.list(type, selection);
-  await Promise.all(items.map((object) => remove(type, object, deps)));
+  await Promise.all(items.filter(isOwn).map((object) => remove(type, object, deps)));
 }
 
 async function remove(type: ResourceType, { metadata }: KubeObject, { kube, logger }: InstallDeps): Promise<void> {
