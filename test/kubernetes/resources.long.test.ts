@@ -270,6 +270,18 @@ describe.runIf(hasKubernetes())('the custom resources', () => {
     await expect.poll(instances).toEqual(['c']);
   });
 
+  it("leaves a person's instance alone when a synced Registration moves onto it", async () => {
+    control();
+    await servers().catalog.register({ Node: 'theirs', Address: 'mail.invalid', Service: { Service: 'mail', Port: 25 } });
+    const mail = await create('Registration', 'mail', { node: 'ours', address: 'mail.invalid', service: { name: 'mail', port: 587 } });
+    await mail.becomes('True');
+    await mail.patch({ spec: { node: 'theirs' } });
+    await mail.becomes('ExternallyManagedConfigError');
+    await mail.delete();
+    await mail.becomes('gone');
+    expect((await servers().catalog.service('mail')).value).toMatchObject([{ Node: 'theirs', ServicePort: 25 }]);
+  });
+
   describe('of peerings', () => {
     const ENABLED = { global: { peering: { enabled: true } } };
     const spec = (name: string) => ({ peer: { secret: { name, key: 'data', backend: 'kubernetes' } } });
@@ -325,6 +337,20 @@ describe.runIf(hasKubernetes())('the custom resources', () => {
       await Promise.all([acceptors[0]?.becomes('KubernetesError'), acceptors[1]?.becomes('ExternallyManagedConfigError')]);
       for (const acceptor of acceptors) await acceptor.delete().then(() => acceptor.becomes('gone'));
       expect([await tokenIn('password'), await stateOf('by-hand')]).toEqual(['mine', 'PENDING']);
+    });
+
+    it("does not replace one peer's token with that of another", async () => {
+      control(ENABLED, near());
+      const first = await create('PeeringAcceptor', 'first', spec('shared'));
+      await first.becomes('True');
+      const token = await tokenIn('shared');
+      const second = await create('PeeringAcceptor', 'second', spec('shared'));
+      await second.becomes('KubernetesError');
+      await second.delete();
+      await second.becomes('gone');
+      expect(await tokenIn('shared')).toBe(token);
+      await first.delete();
+      await first.becomes('gone');
     });
 
     it('dials with each token once', async () => {

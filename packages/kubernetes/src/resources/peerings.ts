@@ -7,6 +7,7 @@ import { CLUSTER_META } from '../common/cluster-id.ts';
 import type { ControllerContext } from '../common/context.ts';
 import { followServers } from '../common/follow-servers.ts';
 import { GROUP, releaseLabels } from '../common/names.ts';
+import { byAge } from '../pods/objects.ts';
 import { type Claimant, Claims } from './claims.ts';
 import { refusalOf } from './entry-reconciler.ts';
 import { PEERING_ACCEPTORS, PEERING_KINDS, type Resource } from './kinds.ts';
@@ -121,6 +122,9 @@ class PeeringReconciler {
     const { namespace = '' } = resource.metadata;
     if (secret !== undefined && !holdsToken(secret))
       throw new SecretError(`spec.peer.secret.name: the Secret "${name}" exists, and lacks the label ${TOKEN_LABEL}=true`);
+    const owner = this.#firstPeerWithSecret({ namespace, name });
+    if (owner !== undefined && owner !== nameOf(resource))
+      throw new SecretError(`spec.peer.secret.name: the Secret "${name}" is for the token of the peer "${owner}": choose another name`);
     const recorded = recordedSecretOf(resource);
     if (recorded?.name !== name) await this.#deleteToken(recorded);
     // The Secret itself says which version it has, because the status may be older than the Secret.
@@ -154,6 +158,12 @@ class PeeringReconciler {
     const Meta = { [CLUSTER_META]: this.#clusterId, [TOKEN_META]: digest };
     await servers.peering.establish({ PeerName: nameOf(resource), PeeringToken: token, Meta }, { signal });
     return true;
+  }
+
+  /** A Secret has the token of one peer, because a cluster that got another peer's token would get that peer's exports and intentions. */
+  #firstPeerWithSecret({ namespace, name }: ObjectName): string | undefined {
+    const resources = PEERING_KINDS.flatMap((kind) => this.#context.informers.of(kind).list(namespace));
+    return resources.sort(byAge).find((resource) => readPeering(resource).value?.secret.name === name)?.metadata.name;
   }
 
   /** Returns a peering unless it is being deleted. */

@@ -9,7 +9,7 @@ import type { Claimant } from './claims.ts';
 import { refusalOf } from './entry-reconciler.ts';
 import { REGISTRATIONS, type Resource } from './kinds.ts';
 import { type RegistrationSpec, readRegistration, serviceIdOf, toCatalogRegistration } from './registration-spec.ts';
-import { failure, StatusWriter, type SyncResult } from './status.ts';
+import { failure, StatusWriter, syncedConditionOf, type SyncResult } from './status.ts';
 
 /** The meta by which an instance names its resource, and the spec from which it was made. */
 const RESOURCE_META = 'k8s-registration';
@@ -45,15 +45,24 @@ export async function followRegistrations(clusterId: string, context: Controller
     }
   }
 
+  /**
+   * The instances of consul-k8s have no meta of their own, but their resources have been synced. That proves nothing for a resource that
+   * has its instance elsewhere, or that has been refused a place since.
+   */
+  async function mayAdopt(resource: Resource): Promise<boolean> {
+    if (resource.status?.lastSyncedTime === undefined || syncedConditionOf(resource)?.reason === 'ExternallyManagedConfigError')
+      return false;
+    return (await findInstances(resource.metadata.name)).length === 0;
+  }
+
   /** Returns the meta of the instance at a spec's place, and whether the resource may replace that instance. */
   async function inspect(resource: Resource, spec: RegistrationSpec) {
     const { value: node } = await servers.catalog.node(spec.node, { signal });
     const instance = Object.values(node?.Services ?? {}).find(({ ID }) => isSameName(ID, serviceIdOf(spec)));
     const meta = instance?.Meta ?? {};
-    // The instances of consul-k8s have no meta of their own, but their resources have been synced.
     const isOurs =
       meta[CLUSTER_META] === undefined
-        ? resource.status?.lastSyncedTime !== undefined
+        ? instance !== undefined && (await mayAdopt(resource))
         : meta[CLUSTER_META] === clusterId && meta[RESOURCE_META] === resource.metadata.name;
     return { exists: instance !== undefined, isOurs, digest: meta[SPEC_META] };
   }
@@ -82,10 +91,9 @@ export async function followRegistrations(clusterId: string, context: Controller
   }
 
   async function remove(resource: Resource, spec: RegistrationSpec | undefined): Promise<void> {
+    if (spec !== undefined && (await inspect(resource, spec)).isOurs)
+      await servers.catalog.deregister({ Node: spec.node, ServiceID: serviceIdOf(spec) }, { signal });
     await deregister(resource.metadata.name);
-    if (spec === undefined) return;
-    const { exists, isOurs } = await inspect(resource, spec);
-    if (exists && isOurs) await servers.catalog.deregister({ Node: spec.node, ServiceID: serviceIdOf(spec) }, { signal });
   }
 
   async function reportingFailure<T>(claim: Claimant, step: Promise<T>): Promise<T> {
