@@ -81,6 +81,37 @@ describe.skipIf(findChromium() === undefined)('writes in the web UI (needs Chrom
     expect(await shop.api('GET', target)).toMatchObject({ ...role('web'), Description: 'reviewed' });
   });
 
+  it('keeps the path of the key when a file-system-certificate is edited', async () => {
+    const entry = { Kind: 'file-system-certificate', Name: 'site', Certificate: '/tls/old.crt', PrivateKey: '/tls/site.key' };
+    await shop.api('PUT', '/v1/config', entry);
+    await tab.visit('config/file-system-certificate/site');
+    await tab.button('Edit').click();
+    await tab.fill({ 'Entry as JSON': (await tab.field('Entry as JSON').inputValue()).replace('old.crt', 'new.crt') });
+    await tab.act('Review changes', 'Save');
+    expect(await shop.api('GET', '/v1/config/file-system-certificate/site')).toMatchObject({ ...entry, Certificate: '/tls/new.crt' });
+  });
+
+  it('warns that Kubernetes undoes a change of its entry', async () => {
+    const Meta = { 'external-source': 'kubernetes' };
+    await shop.api('PUT', '/v1/config', { Kind: 'service-intentions', Name: 'vault', Meta, Sources: [{ Name: 'web', Action: 'allow' }] });
+    await tab.visit('intentions/edit/vault/web');
+    await tab.button('Delete').click();
+    await tab.sees('Kubernetes manages this entry', tab.dialog);
+    await tab.confirm('Delete');
+  });
+
+  it('does not undo a change of the CA that was made while the confirmation of a rotation was open', async () => {
+    const target = '/v1/connect/ca/configuration';
+    const { Config } = await shop.api<{ Config: object }>('GET', target);
+    await tab.visit('ca');
+    await tab.button('Rotate root').click();
+    await shop.text('PUT', target, { Provider: 'consul', Config: { ...Config, LeafCertTTL: '48h' } });
+    await tab.isRefused('Rotate root', 'Nothing was changed');
+    await tab.sees('48h');
+    await tab.act('Rotate root');
+    expect(await shop.api('GET', target)).toMatchObject({ Config: { LeafCertTTL: '48h', PrivateKeyBits: 384 } });
+  });
+
   it('keeps the draft of a new entry when the servers fail, and when another writer creates the entry', async () => {
     const entry = { Kind: 'service-defaults', Name: 'cart' };
     await tab.visit('config/service-defaults/cart');

@@ -1,7 +1,7 @@
 import type { CaConfiguration, CaRoot, CaRoots } from '@lictor/protocol/internal';
 import { useState } from 'preact/hooks';
 import { useLive } from '../../api/live.ts';
-import { operation } from '../../api/request.ts';
+import { operation, requireIndex } from '../../api/request.ts';
 import { Action } from '../../components/confirm.tsx';
 import { CopyButton } from '../../components/copy.tsx';
 import { Select } from '../../components/fields.tsx';
@@ -78,13 +78,14 @@ export function CaPage() {
   );
 }
 
-function Rotation({ active, Provider, Config }: CaConfiguration & { active: CaRoot }) {
+function Rotation({ active, Provider, Config, ModifyIndex }: CaConfiguration & { active: CaRoot }) {
   const others = KEYS.filter((each) => each !== keyOf(active));
   const [key, setKey] = useState(others[0] ?? '');
   const [PrivateKeyType, bits] = key.split(' ');
   // Keys are written in any case, with or without underscores. A private key must reach neither the page nor the command.
   const kept = Object.entries(Config).filter(([name]) => !/^(?:privatekey.*|rootcert)$/i.test(name.replaceAll('_', '')));
   const body = { Provider, Config: { ...Object.fromEntries(kept), PrivateKeyType, PrivateKeyBits: Number(bits) } };
+  const rotate = operation('PUT', CONFIGURATION, { body });
   return (
     <>
       <Facts
@@ -103,7 +104,8 @@ function Rotation({ active, Provider, Config }: CaConfiguration & { active: CaRo
               title={`Rotate to a root with an ${key} key`}
               isDangerous
               effect="The servers generate a self-signed root, which also replaces one that you have provided. The present root cross-signs it, and all services get new certificates while their traffic goes on."
-              {...operation('PUT', CONFIGURATION, { body })}
+              command={rotate.command}
+              run={() => requireIndex(CONFIGURATION, ModifyIndex).then(rotate.run)}
             />
           </div>
         )}

@@ -21,7 +21,7 @@ import { checkSyntax } from '../../text/syntax/check.ts';
 import { describeFault } from '../../text/syntax/language.ts';
 import { checkEntries, deleteEntry, type EntryFields, isKind, KINDS, permissionFor, putEntry, writableFields } from './entry.ts';
 import { exampleEntry, FIXED_NAMES } from './examples.ts';
-import { LegacyWarning } from './legacy-warning.tsx';
+import { EntryWarnings } from './entry-warnings.tsx';
 
 const ALL_KINDS = Object.keys(KINDS).filter(isKind);
 
@@ -95,7 +95,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   const { value: entry } = answer;
   const index = entry?.ModifyIndex ?? 0;
   const text =
-    entry === undefined ? '' : formatJson({ ...writableFields(entry), ...('PrivateKey' in entry && { PrivateKey: '<hidden>' }) });
+    entry === undefined ? '' : formatJson({ ...writableFields(entry), ...(kind === 'inline-certificate' && { PrivateKey: '<hidden>' }) });
   const needs = permissionFor(kind, name);
   const write = async (edited: string, from: number): Promise<Operation> => {
     const fault = faultIn(await checkSyntax('json', edited));
@@ -123,7 +123,12 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
         verb="Delete"
         title={`Delete ${kind} ${name}`}
         isDangerous
-        effect={<Diff before={text} after="" />}
+        effect={
+          <>
+            <EntryWarnings entry={entry} />
+            <Diff before={text} after="" />
+          </>
+        }
         {...deleteEntry(kind, name, index)}
         onDone={() => navigate(link('config'))}
       />
@@ -131,7 +136,7 @@ export function EntryPage({ kind, name }: { kind: ConfigEntryKind; name: string 
   );
   return (
     <Page title={`${kind} ${name}`} parents={[['Config entries', link('config')]]} actions={actions}>
-      {isEditing && entry && <LegacyWarning entry={entry} />}
+      {isEditing && entry && <EntryWarnings entry={entry} />}
       {answer.isAbsent && isEditable(kind) && <Notice>This entry does not exist yet. The text is an example to start from.</Notice>}
       {isEditing || (answer.isAbsent && isEditable(kind)) ? (
         <TextEditor

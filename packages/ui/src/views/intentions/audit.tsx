@@ -7,6 +7,7 @@ import { type NamedLink, Section } from '../../components/page.tsx';
 import { Table } from '../../components/table.tsx';
 import { Notice } from '../../components/values.tsx';
 import { putEntry, writableFields } from '../config/entry.ts';
+import { EntryWarnings } from '../config/entry-warnings.tsx';
 import { describePair, intentionLink } from './pair.ts';
 import { changeEntry, type IntentionsEntry, useIntentionsEntry } from './write.tsx';
 
@@ -35,7 +36,12 @@ export function MeshAudit() {
       verb={verb}
       title={verb}
       isDangerous
-      effect={isOn ? END_EFFECT : START_EFFECT}
+      effect={
+        <>
+          <p>{isOn ? END_EFFECT : START_EFFECT}</p>
+          {mesh.value && <EntryWarnings entry={mesh.value} />}
+        </>
+      }
       {...putEntry(fields, mesh.value?.ModifyIndex ?? 0)}
     />
   );

@@ -10,7 +10,7 @@ import { Code, Notice, Status, Time } from '../../components/values.tsx';
 import { formatCount, plural } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { putEntry, writableFields } from '../config/entry.ts';
-import { LegacyWarning } from '../config/legacy-warning.tsx';
+import { EntryWarnings } from '../config/entry-warnings.tsx';
 import { useDefaultDecision } from './default-policy.tsx';
 import { describePair, intentionLink, queryOf } from './pair.ts';
 import { absentEntry, type IntentionsEntry, ruleIn, withRule } from './write.tsx';
@@ -143,7 +143,7 @@ function proposalFor(pairs: readonly IntentionSuggestion[], entries: readonly In
         <p>A caller that should not have called is listed too, so read the list.</p>
         <Code>{undecided.map(describePair).join('\n')}</Code>
         {writes.map(({ entry }) => (
-          <LegacyWarning entry={entry} />
+          <EntryWarnings entry={entry} />
         ))}
       </>
     ),

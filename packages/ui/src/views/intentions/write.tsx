@@ -7,7 +7,7 @@ import { Diff } from '../../components/diff.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { deleteEntry, putEntry, writableFields } from '../config/entry.ts';
-import { LegacyWarning } from '../config/legacy-warning.tsx';
+import { EntryWarnings } from '../config/entry-warnings.tsx';
 import { describePair, intentionLink, type Pair, type Rule } from './pair.ts';
 
 export interface IntentionsEntry extends ConfigEntry {
@@ -48,7 +48,7 @@ export function changeEntry(before: IntentionsEntry, after: IntentionsEntry, not
     effect: (
       <>
         {note && <p>{note}</p>}
-        <LegacyWarning entry={before} />
+        <EntryWarnings entry={before} />
         <Diff before={textOf(before)} after={textOf(after)} />
       </>
     ),

@@ -13,6 +13,7 @@ import { Notice, WarningList } from '../../components/values.tsx';
 import { formatJson } from '../../text/format.ts';
 import { path } from '../../text/path.ts';
 import { checkEntries, putEntry, writableFields } from '../config/entry.ts';
+import { EntryWarnings } from '../config/entry-warnings.tsx';
 import { Basis, PeriodSelect } from './figures.tsx';
 import { groupingsOf } from './groupings.ts';
 import {
@@ -240,6 +241,7 @@ function proposalOf(service: string, changes: readonly EntryChange[], warnings: 
             <h3>
               {before.ModifyIndex === 0 ? 'Create' : 'Change'} the {after.Kind}
             </h3>
+            <EntryWarnings entry={before} />
             <Diff before={storedTextOf(before)} after={formatJson(writableFields(after))} />
           </>
         ))}
