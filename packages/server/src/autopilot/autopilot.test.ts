@@ -82,6 +82,16 @@ describe('autopilot on the leader', () => {
     cluster.autopilot.close();
   });
 
+  it.each([undefined, new Error('refused')])('keeps a server that returns during an earlier change (error: %s)', async (refusal) => {
+    const cluster = await leading();
+    cluster.refusal = refusal;
+    cluster.setDirectory({ ...THREE, b: { status: 'left' }, c: { status: 'left' } });
+    cluster.setDirectory({ ...THREE, b: { status: 'left' } });
+    await cluster.clock.advance(0);
+    expect(new Set(cluster.changes)).toEqual(new Set(['remove b']));
+    cluster.autopilot.close();
+  });
+
   it('does not add a server at the address of one that it could not remove', async () => {
     const cluster = await leading();
     cluster.refusal = new Error('too few voters have answered');

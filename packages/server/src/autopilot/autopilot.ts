@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Timer } from '@lictor/base';
+import { type Clock, type Logger, type Metrics, sameValue, type Timer } from '@lictor/base';
 import type { AutopilotFields, AutopilotState, RaftStats } from '@lictor/protocol/internal';
 import type { ServerDirectory } from '../cluster/directory.ts';
 import { type LeaderTask, RetriedTask } from '../consensus/leader-task.ts';
@@ -177,6 +177,8 @@ export class Autopilot implements LeaderTask {
     if (!isCurrent()) return;
     for (const change of decideChanges(this.#assess())) {
       if (!isCurrent()) return;
+      // An earlier change can take seconds, in which a server may have returned, failed or been removed by an operator.
+      if (!decideChanges(this.#assess()).some((wanted) => sameValue(wanted, change))) continue;
       const { Servers } = this.#deps.consensus.configuration();
       if (change.kind === 'add' && Servers.some(({ Address }) => Address === change.address)) continue;
       try {
