@@ -39,8 +39,8 @@ async function batchesOf(local: AclReplicaHashes, remote: AclReplicaHashes, rows
 }
 
 describe('the changes of a round', () => {
-  it('begin with deleted tokens, and have a token after its roles and policies', async () => {
-    expect(await batchesOf(listOf('p0', 'r0', 't0'), listOf('p', 'r', 't'))).toEqual(['-t0', '-r0 -p0 p r t']);
+  it('begin with deleted tokens, have a token after its roles and policies, and delete those last', async () => {
+    expect(await batchesOf(listOf('p0', 'r0', 't0'), listOf('p', 'r', 't'))).toEqual(['-t0', 'p r t -r0 -p0']);
   });
 
   it('are none for equal hashes', async () => {

@@ -31,8 +31,8 @@ export function readReplicas(reader: StateReader, kind: AclReplicaKind, ids: rea
  * The batches that turn this datacenter's rows into the primary's.
  *
  * 1. Deleted tokens come first and alone, so that no further call can delay a revocation.
- * 2. Deleted roles and policies follow, then written policies, roles and tokens. They share batches, so that a small change is atomic: a token
- *    whose policy was replaced is never without both.
+ * 2. Written policies, roles and tokens follow. They share batches with the remaining deletions, so that a small change is atomic.
+ * 3. Roles and policies are deleted last, so that a round that ends halfway leaves no token without both a policy and its replacement.
  */
 export async function* changeBatches(
   local: AclReplicaHashes,
@@ -43,7 +43,7 @@ export async function* changeBatches(
   const have = await toMaps(local, slices);
   const want = await toMaps(remote, slices);
   yield* inBatches(deletions('token', have, want));
-  yield* inBatches(deletions('role', have, want), deletions('policy', have, want), writes(have, want, readRows));
+  yield* inBatches(writes(have, want, readRows), deletions('role', have, want), deletions('policy', have, want));
 }
 
 function* deletions(kind: AclReplicaKind, have: Hashes, want: Hashes): Generator<ReplicatedChange> {

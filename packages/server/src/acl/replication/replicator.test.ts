@@ -27,6 +27,16 @@ function inStep(): Promise<void> {
   return wan.advanceUntil(() => replicas('dc1') === replicas('dc2'));
 }
 
+function enlargeHugePolicies(): void {
+  // The API accepts no policy of this size, but a snapshot of Consul can contain one.
+  const { port } = wan.server('dc1');
+  const call = port.call.bind(port);
+  vi.spyOn(port, 'call').mockImplementation(async (...args) => {
+    const reply = await call(...args);
+    return args[0] === 'ACL.ReplicaRead' ? JSON.parse(JSON.stringify(reply).replace('#huge', '#'.repeat(3_000_000))) : reply;
+  });
+}
+
 describe('a secondary datacenter with token replication', () => {
   beforeEach(async () => {
     await wan.start('dc2', { replicatesTokens: true });
@@ -51,13 +61,7 @@ describe('a secondary datacenter with token replication', () => {
   });
 
   it('skips a policy that does not fit into its log, and only the rows that link to it', async () => {
-    // The API accepts no policy of this size, but a snapshot of Consul can contain one.
-    const { port } = wan.server('dc1');
-    const call = port.call.bind(port);
-    vi.spyOn(port, 'call').mockImplementation(async (...args) => {
-      const reply = await call(...args);
-      return args[0] === 'ACL.ReplicaRead' ? JSON.parse(JSON.stringify(reply).replace('#huge', '#'.repeat(3_000_000))) : reply;
-    });
+    enlargeHugePolicies();
     const policy = await primary().setPolicy({ Name: 'huge', Rules: '#huge' });
     await primary().setRole({ Name: 'r', Policies: [{ Name: 'huge' }] });
     await primary().createToken({ ...READER, Roles: [{ Name: 'r' }] });
@@ -66,6 +70,26 @@ describe('a secondary datacenter with token replication', () => {
     await wan.clock.advance(1000);
     expect([(await status()).LastErrorMessage, copiedTokens()]).toEqual([expect.stringContaining(`cannot write policy ${policy.ID}`), 3]);
     await primary().setPolicy({ ...policy, Rules: '' });
+    await inStep();
+  });
+
+  it('keeps the deny rules of a token whose update it skips, and deletes other policies', async () => {
+    enlargeHugePolicies();
+    const Rules = 'key "a" { policy = "deny" }';
+    const old = await primary().setPolicy({ Name: 'old', Rules });
+    const unused = await primary().setPolicy({ Name: 'unused' });
+    const role = await primary().setRole({ Name: 'r', Policies: [{ Name: 'old' }] });
+    const token = await primary().createToken({ ...READER, Roles: [{ Name: 'r' }] });
+    await inStep();
+    const replacement = await primary().setPolicy({ Name: 'new', Rules: `${Rules} #huge` });
+    const Policies = [...token.Policies, { ID: replacement.ID, Name: '' }];
+    await primary().call('ACL.TokenSet', { token: { ...token, Policies, Roles: [], ExpirationTTL: 0 }, isCreate: false });
+    await primary().call('ACL.RoleDelete', { id: role.ID });
+    for (const { ID } of [old, unused]) await primary().call('ACL.PolicyDelete', { id: ID });
+    await wan.advanceUntil(() => wan.server('dc2').store.reader().get(aclPoliciesTable, unused.ID) === undefined);
+    await wan.clock.advance(1000);
+    await expect(readKey(token.SecretID)).rejects.toMatchObject({ code: 'permission-denied' });
+    await primary().setPolicy({ ...replacement, Rules });
     await inStep();
   });
 

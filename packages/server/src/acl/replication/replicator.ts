@@ -1,5 +1,5 @@
 import { SliceQueue } from '@lictor/base/system';
-import { type AclReplicationStatus, rejected, type Secret } from '@lictor/protocol/internal';
+import { type AclReplicationStatus, type AclRole, type AclToken, rejected, type Secret } from '@lictor/protocol/internal';
 import { ACL_REPLICATE, type ReplicatedChange } from '../../fsm/commands/acl.ts';
 import { createBatchPacer } from '../../replication/batches.ts';
 import {
@@ -10,7 +10,11 @@ import {
   type RoundResult,
 } from '../../replication/loop.ts';
 import { refusalOf, roundResultOf } from '../../replication/refusals.ts';
+import { aclRolesTable, aclTokensTable } from '../../state/tables/acl.ts';
+import { rowKey } from '../../state/tables/keys.ts';
+import type { StateReader } from '../../state/types.ts';
 import type { ServerAclConfig } from '../config.ts';
+import { followLinks } from '../links.ts';
 import { changeBatches, type FetchReplicas, listReplicas } from './changes.ts';
 
 /** The answer of GET /v1/acl/replication. `config` is undefined in the primary datacenter, which replicates nothing. */
@@ -55,7 +59,7 @@ export class AclReplicator implements Replication {
     const propose = (changes: readonly ReplicatedChange[]) => refusalOf(pace().then(() => this.#deps.propose(ACL_REPLICATE, { changes })));
     // The local list always includes tokens, so that tokens left over from a time with token replication are deleted.
     const batches = changeBatches(listReplicas(this.#deps.reader(), true), remote.value, readRows, new SliceQueue(clock));
-    return roundResultOf(remote.meta.index, await applyAccepted(batches, propose));
+    return roundResultOf(remote.meta.index, await applyAccepted(batches, propose, () => this.#deps.reader()));
   }
 
   measure(isHealthy: boolean, index: number): void {
@@ -73,21 +77,28 @@ export class AclReplicator implements Replication {
 
 /**
  * Applies each batch, or else its changes one by one. A row that links to a refused policy or role is left out too, because it would lack
- * the `deny` rules of that link.
+ * the `deny` rules of that link. For the same reason, nothing is deleted that the stored copy of such a row links to.
  * @returns a sentence about each change that was left out
  */
 async function applyAccepted(
   batches: AsyncIterable<readonly ReplicatedChange[]>,
   propose: (changes: readonly ReplicatedChange[]) => Promise<string | undefined>,
+  reader: () => StateReader,
 ): Promise<readonly string[]> {
   const refusals = new Map<string, string>();
-  const refusedLinkOf = (change: ReplicatedChange) => linksOf(change).find((link) => refusals.has(link));
+  const keptLinks = new Set<string>();
+  const obstacleOf = ({ deleted, role, token }: ReplicatedChange): string | undefined => {
+    if (deleted && keptLinks.has(`${deleted.kind} ${deleted.id}`)) return 'a skipped row still links to it';
+    const link = linksOf(role ?? token).find((each) => refusals.has(each));
+    return link && `it links to ${link}`;
+  };
   for await (const batch of batches) {
-    if (!batch.some(refusedLinkOf) && (await propose(batch)) === undefined) continue;
+    if (!batch.some(obstacleOf) && (await propose(batch)) === undefined) continue;
     for (const change of batch) {
-      const link = refusedLinkOf(change);
-      const problem = link === undefined ? await propose([change]) : `it links to ${link}`;
-      if (problem !== undefined) refusals.set(subjectOf(change), problem);
+      const problem = obstacleOf(change) ?? (await propose([change]));
+      if (problem === undefined) continue;
+      refusals.set(subjectOf(change), problem);
+      for (const link of storedLinksOf(reader(), change)) keptLinks.add(link);
     }
   }
   return Array.from(refusals, ([subject, problem]) => `cannot write ${subject}: ${problem}`);
@@ -99,8 +110,15 @@ function subjectOf({ deleted, policy, role, token }: ReplicatedChange): string {
   return token ? `token ${token.AccessorID}` : `the deletion of ${deleted?.id}`;
 }
 
-/** Returns the policies and roles that a written row links to, as `subjectOf` names them. */
-function linksOf({ role, token }: ReplicatedChange): readonly string[] {
-  const [policies, roles] = [(role ?? token)?.Policies ?? [], token?.Roles ?? []];
+/** Returns the links of the row that a change would replace, including those of a token's roles. */
+function storedLinksOf(reader: StateReader, { role, token }: ReplicatedChange): readonly string[] {
+  if (role) return linksOf(reader.get(aclRolesTable, rowKey(role.ID)));
+  const stored = token && reader.get(aclTokensTable, rowKey(token.AccessorID));
+  return [stored, ...followLinks(reader, aclRolesTable, stored?.Roles ?? [])].flatMap(linksOf);
+}
+
+/** Returns the policies and roles that a row links to, as `subjectOf` names them. */
+function linksOf(row: AclRole | AclToken | undefined): readonly string[] {
+  const [policies, roles] = [row?.Policies ?? [], row !== undefined && 'Roles' in row ? row.Roles : []];
   return [...policies.map(({ ID }) => `policy ${ID}`), ...roles.map(({ ID }) => `role ${ID}`)];
 }
