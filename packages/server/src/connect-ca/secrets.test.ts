@@ -15,3 +15,17 @@ describe('a secret inside another setting', () => {
     expect(restoreCaSecrets(written, fromFile, keys)).toEqual({ AuthMethod: { Params: { secret_id: 'canary', role: '<hidden>' } } });
   });
 });
+
+describe('a public setting', () => {
+  const certificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+
+  it('is shown while it has only certificates', () => {
+    expect(hideCaSecrets({ RootCert: certificate }, [])).toEqual({ RootCert: certificate });
+  });
+
+  it('is hidden and restored when it contains a private key', () => {
+    const stored = { RootCert: `${certificate}-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n` };
+    expect(hideCaSecrets(stored, [])).toEqual({ RootCert: '<hidden>' });
+    expect(restoreCaSecrets({ RootCert: '<hidden>' }, stored, [])).toEqual(stored);
+  });
+});

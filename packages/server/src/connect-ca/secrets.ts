@@ -7,6 +7,8 @@ export type SecretKeys = readonly string[] | undefined;
 
 const HIDDEN = '<hidden>';
 const PRIVATE_KEY = foldKey('PrivateKey');
+/** A public setting such as `RootCert` may have been read from a file that also contains the key. */
+const PEM_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 const COMMON_KEYS: ReadonlySet<string> = new Set(COMMON_CA_CONFIG_KEYS.map(foldKey));
 
 /** Returns the configuration for API responses, with `<hidden>` in place of each secret (CVE-2020-28053). */
@@ -33,12 +35,13 @@ function secretsOf(config: RawCaConfig, secretKeys: SecretKeys): readonly (reado
   return found;
 }
 
-/** Replaces the value of each secret key. `replace` gets the key's folded path, such as `login.password`. */
+/** Replaces each secret, and each placeholder for one. `replace` gets its key's folded path, such as `login.password`. */
 function mapSecrets(config: RawCaConfig, secretKeys: SecretKeys, replace: (path: string, value: unknown) => unknown): RawCaConfig {
   // A private key can be left over in the configuration of any provider, when an operator has changed only the provider's name.
   const paths = secretKeys && [PRIVATE_KEY, ...secretKeys.map(foldKey)];
   const visit = (path: string, value: unknown): unknown => {
     if (paths === undefined ? !COMMON_KEYS.has(path) : paths.includes(path)) return replace(path, value);
+    if (typeof value === 'string' && (value === HIDDEN || PEM_KEY.test(value))) return replace(path, value);
     if (paths?.some((secret) => secret.startsWith(`${path}.`)) !== true) return value;
     // HCL writes a block as a list with one object.
     if (Array.isArray(value)) return value.map((item: unknown) => visit(path, item));
