@@ -10,7 +10,6 @@ export const TXN_APPLY = 'txn.apply';
 export const MAX_TXN_OPERATIONS = 128;
 /** Earlier versions fail at about this size of a tree, so a log entry that reads a larger one has to fail on every server. */
 const MAX_TREE_KEYS = 125_000;
-const TREE_TOO_LARGE = `a transaction that writes can read a tree of at most ${MAX_TREE_KEYS} keys`;
 
 export interface TxnApplyBody {
   readonly operations: readonly TxnOperation[];
@@ -37,10 +36,14 @@ export function runTxn(txn: StateTxn, operations: readonly TxnOperation[], maxTr
   operations.forEach((operation, position) => {
     const outcome = runOperation(txn, operation);
     if (typeof outcome === 'string') errors.push({ OpIndex: position, What: outcome });
-    else if (outcome.length > maxTreeKeys) errors.push({ OpIndex: position, What: TREE_TOO_LARGE });
+    else if (outcome.length > maxTreeKeys) errors.push({ OpIndex: position, What: treeTooLarge(maxTreeKeys) });
     else for (const result of outcome) results.push(result);
   });
   return errors.length > 0 ? { Results: [], Errors: errors } : { Results: results, Errors: [] };
+}
+
+export function treeTooLarge(maxKeys: number): string {
+  return `a transaction that writes can read a tree of at most ${maxKeys} keys`;
 }
 
 function runOperation(txn: StateTxn, operation: TxnOperation): readonly TxnResult[] | string {

@@ -1,7 +1,8 @@
 import type { Authorizer } from '@lictor/mesh/internal';
 import { type KvWrite, Secret, type TxnOperation, type TxnReply } from '@lictor/protocol/internal';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { NO_PROXY } from '../../fsm/catalog/rows.ts';
+import { TXN_APPLY } from '../../fsm/commands/txn.ts';
 import { kvTable } from '../../state/tables/kv.ts';
 import { createTestServer, type TestServer } from '../../testing/index.ts';
 
@@ -261,5 +262,11 @@ it('reads a tree of any size, unless the transaction also writes', async () => {
     rows.set(entry.Key, entry);
   }
   expect((await read(server, kv('get-tree', 't/'))).Results.length).toBe(150_000);
-  expect(await apply(server, kv('get-tree', 't/'), kv('set', 'a'))).toEqual(failure(expect.stringContaining('a transaction that writes')));
+  const operations = [kv('get-tree', 't/'), kv('set', 'a')];
+  const refusal = failure(expect.stringContaining('a transaction that writes'));
+  const propose = vi.spyOn(server.consensus, 'propose');
+  expect(await apply(server, ...operations)).toEqual(refusal);
+  expect(propose.mock.calls.map(([{ type }]) => type)).not.toContain(TXN_APPLY);
+  // The leader of an earlier version proposes the transaction anyway.
+  expect((await server.consensus.propose({ type: TXN_APPLY, version: 1, timeMs: 0, body: { operations } })).result).toEqual(refusal);
 });

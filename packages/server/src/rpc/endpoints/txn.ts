@@ -9,7 +9,7 @@ import {
   type TxnReply,
   type TxnResult,
 } from '@lictor/protocol/internal';
-import { MAX_TXN_OPERATIONS, runTxn, TXN_APPLY } from '../../fsm/commands/txn.ts';
+import { MAX_TXN_OPERATIONS, runTxn, treeTooLarge, TXN_APPLY } from '../../fsm/commands/txn.ts';
 import { concernsNode, keyFilter, type ReadContext, requireNodeWrite } from '../../queries/acl.ts';
 import { checkKey, checksTable, serviceKey, servicesTable } from '../../state/tables/catalog.ts';
 import { kvTable } from '../../state/tables/kv.ts';
@@ -18,6 +18,9 @@ import type { ReadEndpoints, WriteEndpoints } from '../types.ts';
 import { normaliseCheck, normaliseInstance, withNormalisedSession } from './shared/normalise.ts';
 import { assertCheck, assertNode, assertService, refusePeers } from './shared/validate.ts';
 import { applyFailure, measure } from './shared/wrappers.ts';
+
+/** The size at which earlier versions fail depends on their stack, so the leader keeps a margin below the limit of the state machine. */
+const MAX_PROPOSED_TREE_KEYS = 120_000;
 
 export const txnReads = {
   'Txn.Read': (reader, request, context) => {
@@ -40,6 +43,7 @@ export const txnWrites = {
       const { authorizer } = context;
       const operations = request.operations.map(normalise);
       const refused = checkOperations(operations, authorizer, reader);
+      if (refused.length === 0) refused.push(...checkTreeSizes(operations, reader));
       if (refused.length > 0) return { index: reader.appliedIndex, value: { Results: [], Errors: refused } };
       const { index, result } = await context
         .propose<TxnReply>(TXN_APPLY, { operations: hideKeyExistence(operations, authorizer) })
@@ -71,6 +75,14 @@ function checkOperations(operations: readonly TxnOperation[], authorizer: Author
     }
   });
   return errors;
+}
+
+function checkTreeSizes(operations: readonly TxnOperation[], reader: StateReader): TxnError[] {
+  if (reader.count(kvTable) <= MAX_PROPOSED_TREE_KEYS) return [];
+  const OpIndex = operations.findIndex(
+    (each) => 'KV' in each && each.KV.Verb === 'get-tree' && [...reader.scan(kvTable, each.KV.Key)].length > MAX_PROPOSED_TREE_KEYS,
+  );
+  return OpIndex < 0 ? [] : [{ OpIndex, What: treeTooLarge(MAX_PROPOSED_TREE_KEYS) }];
 }
 
 /** Transactions require the same permissions as all other writes (CVE-2021-38698). */
