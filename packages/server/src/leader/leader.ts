@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Metrics, oneAtATime, type Random } from '@lictor/base';
+import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { CaProviderFactory } from '@lictor/pki/internal';
 import {
   type AutopilotFields,
@@ -23,6 +23,7 @@ import type { RemoteCalls } from '../forward/forwarder.ts';
 import type { DialPeer } from '../peering/context.ts';
 import { PeeringManager } from '../peering/manager.ts';
 import { createConfigReplication } from '../replication/config-entries/replicator.ts';
+import { EntryWriteOrder } from '../rpc/entry-write-order.ts';
 import { SnapshotSchedule } from '../snapshot-schedule/schedule.ts';
 import type { SnapshotPlan } from '../snapshot-schedule/types.ts';
 import type { StateStore } from '../state/store.ts';
@@ -140,8 +141,8 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
   const configReplication =
     configEntrySource === '' ? undefined : createConfigReplication(configEntrySource, { ...deps, ...taskDeps, datacenter });
   const bootstrapDeps = { ...taskDeps, datacenter: config.datacenter, isReplicating: configReplication !== undefined };
-  const inEntryTurn = oneAtATime();
-  const bootstrap = () => inEntryTurn(() => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps));
+  const entryOrder = new EntryWriteOrder();
+  const bootstrap = () => entryOrder.runAlone(() => bootstrapConfigEntries(config.bootstrapConfigEntries, bootstrapDeps));
   const tasks = [
     // The feature level comes first, because the commands of the other tasks depend on it.
     featureLevel,
@@ -168,7 +169,7 @@ export function createLeader(config: LeaderConfig, { caLogger, caProviders, remo
     connectCa,
     acl,
     configReplication,
-    inEntryTurn,
+    entryOrder,
     peering,
     snapshots,
   };

@@ -1,9 +1,12 @@
 import type { ConfigEntryLookup } from '@lictor/mesh/internal';
 import { type ConfigEntry, type ConfigEntryKind, foldName } from '@lictor/protocol/internal';
-import { chainsOfAll, protocolProblem } from '../fsm/config-entries/graph.ts';
+import { chainsOfAll, protocolProblem, providersOf } from '../fsm/config-entries/graph.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../state/tables/config-entries.ts';
 import type { StateReader } from '../state/types.ts';
 import { chainOrProblem, type EntryChange, EntryRules, lookUpAfter, servicesBehindTcp } from './entry-rules.ts';
+
+/** The folded names of the services whose rules a change can affect. */
+export type ChangeScope = ReadonlySet<string> | 'all';
 
 export interface EntryConflict {
   /** The rule that the change breaks, in Consul's words. */
@@ -27,6 +30,8 @@ const CHAIN_KINDS: readonly ConfigEntryKind[] = [
   'service-splitter',
   'service-router',
 ];
+/** The kinds on which the rules of any service can depend. */
+const SHARED_KINDS: readonly ConfigEntryKind[] = ['proxy-defaults', 'exported-services', 'ingress-gateway', 'jwt-provider'];
 
 /**
  * Checks changes against the other entries, as they would be after all of them. A problem that exists already is left out, because earlier
@@ -48,6 +53,22 @@ export function findEntryConflict(
     if (problem !== undefined) return { problem, blockers: [] };
   }
   return undefined;
+}
+
+/** Whether a change takes part in a rule of `findEntryConflict` that the state machine does not check again. */
+export function isCheckedByLeader({ kind, next }: EntryChange): boolean {
+  if (kind === 'service-intentions') return next !== undefined && providersOf(next).length > 0;
+  return CHAIN_KINDS.includes(kind) || SHARED_KINDS.includes(kind);
+}
+
+/**
+ * Returns a scope such that changes with disjoint scopes cannot break a rule together. It includes the targets of new links, which another
+ * change cannot find in the state yet.
+ */
+export function scopeOf(reader: StateReader, changes: readonly EntryChange[]): ChangeScope {
+  if (changes.some(({ kind }) => SHARED_KINDS.includes(kind))) return 'all';
+  const linked = changes.flatMap(({ next }) => (next === undefined ? [] : chainLinksOf(next)));
+  return new Set([...servicesAround(reader, changes), ...linked].map(foldName));
 }
 
 /** Returns the services that a change concerns although it leaves their chains as they are. */

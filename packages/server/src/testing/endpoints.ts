@@ -15,6 +15,8 @@ import {
 import { COMMAND_HANDLERS } from '../fsm/commands/index.ts';
 import { FEATURE_LEVEL, featureLevelRow } from '../fsm/features.ts';
 import { enforceAclRule } from '../rpc/method.ts';
+import { createConfigEntryWrites } from '../rpc/endpoints/config-entry.ts';
+import { EntryWriteOrder } from '../rpc/entry-write-order.ts';
 import type { ReadEndpoint, WriteContext, WriteEndpoint } from '../rpc/types.ts';
 import { StateStore } from '../state/store.ts';
 import { systemMetadataTable } from '../state/tables/system.ts';
@@ -96,3 +98,5 @@ const LENIENT: DecodeOptions = {};
 export function registration(body: Readonly<Record<string, unknown>>): RegisterRequest {
   return decode(registerRequest, { Address: '10.0.0.1', ...body }, LENIENT);
 }
+
+export const configEntryWrites = createConfigEntryWrites(new EntryWriteOrder());

@@ -1,10 +1,10 @@
 import { parseConfigEntry } from '@lictor/mesh/internal';
 import { decode, intentionRequest } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { configEntryReads, configEntryWrites } from '../../rpc/endpoints/config-entry.ts';
+import { configEntryReads } from '../../rpc/endpoints/config-entry.ts';
 import { createIntentionReads, intentionWrites } from '../../rpc/endpoints/intention.ts';
 import { StateStore } from '../../state/store.ts';
-import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
+import { configEntryWrites, createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
 import { decodeSnapshotNow } from '../../testing/store.ts';
 import { CONFIG_ENTRY_APPLY } from '../commands/config-entry.ts';
 import { INTENTION_APPLY } from '../commands/intention.ts';

@@ -2,9 +2,8 @@ import type { Authorizer } from '@lictor/mesh/internal';
 import type { AddressOwner } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { virtualIpsTable } from '../../state/tables/catalog.ts';
-import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
+import { configEntryWrites, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
-import { configEntryWrites } from './config-entry.ts';
 
 let server: EndpointHarness;
 beforeEach(() => {

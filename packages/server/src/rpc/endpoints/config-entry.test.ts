@@ -1,10 +1,12 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Authorizer } from '@lictor/mesh/internal';
 import { LictorError } from '@lictor/protocol/internal';
-import { beforeEach, describe, expect, it } from 'vitest';
-import { createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { CONFIG_ENTRY_APPLY } from '../../fsm/commands/config-entry.ts';
+import { configEntryWrites, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { createTestServer } from '../../testing/server.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
-import { configEntryReads, configEntryWrites } from './config-entry.ts';
+import { configEntryReads } from './config-entry.ts';
 
 let server: EndpointHarness;
 
@@ -199,7 +201,7 @@ describe('virtual IPs of services with a config entry', () => {
   });
 });
 
-it('accepts only one of two concurrent writes that conflict with each other', async ({ onTestFinished }) => {
+it('accepts only one of two concurrent writes that conflict with each other', async () => {
   const leader = await createTestServer({ connectEnabled: false });
   onTestFinished(() => leader.stop());
   // A chain does not compile when an external service has subsets, which only the leader checks.
@@ -211,4 +213,38 @@ it('accepts only one of two concurrent writes that conflict with each other', as
   ]);
   const refused = { reason: { message: expect.stringContaining('external SNI') } };
   expect(outcomes).toMatchObject([{ status: 'fulfilled' }, refused, refused]);
+});
+
+describe('concurrent writes', () => {
+  type Entry = Record<string, unknown>;
+  const defaults = (Name: string): Entry => ({ Kind: 'service-defaults', Name });
+  const redirect = (Name: string, Service: string): Entry => ({ Kind: 'service-resolver', Name, Redirect: { Service } });
+  const global: Entry = { Kind: 'proxy-defaults', Name: 'global' };
+  const deny: Entry = { Kind: 'service-intentions', Name: 'a', Sources: [{ Name: 'b', Action: 'deny' }] };
+  const ingress: Entry = { Kind: 'ingress-gateway', Name: 'in', Listeners: [{ Port: 80, Services: [{ Name: 'a' }] }] };
+  const exported: Entry = { Kind: 'exported-services', Name: 'default', Services: [{ Name: 'a', Consumers: [{ Peer: 'p' }] }] };
+
+  it.each<[string, stored: Entry[], written: Entry[], proposedAtOnce: number]>([
+    ['overlap for unrelated chains', [], [defaults('a'), defaults('b'), redirect('c', 'd')], 3],
+    ['let an intention pass those that wait', [], [global, defaults('a'), deny], 2],
+    ['take turns for one service', [], [defaults('a'), redirect('A', 'b')], 1],
+    ['take turns along stored links', [redirect('a', 'b'), redirect('b', 'c')], [defaults('a'), defaults('c')], 1],
+    ['take turns along a link that is being written', [redirect('b', 'c')], [redirect('a', 'b'), defaults('c')], 1],
+    ['take turns with proxy-defaults', [], [defaults('a'), global, defaults('b')], 1],
+    ['take turns with an ingress gateway', [], [ingress, defaults('a')], 1],
+    ['take turns with exports', [], [defaults('a'), exported], 1],
+  ])('%s', async (_title, stored, written, proposedAtOnce) => {
+    const leader = await createTestServer({ connectEnabled: false });
+    onTestFinished(() => leader.stop());
+    for (const entry of stored) await leader.port.call('ConfigEntry.Apply', { entry });
+    const commit = Promise.withResolvers<void>();
+    const propose = leader.consensus.propose.bind(leader.consensus);
+    const held = vi.spyOn(leader.consensus, 'propose').mockImplementation((command) => commit.promise.then(() => propose(command)));
+    const writes = Promise.all(written.map((entry) => leader.port.call('ConfigEntry.Apply', { entry })));
+    await setImmediate();
+    const proposals = held.mock.calls.filter(([{ type }]) => type === CONFIG_ENTRY_APPLY);
+    commit.resolve();
+    expect(await writes).toMatchObject(written.map(() => ({ value: true })));
+    expect(proposals).toHaveLength(proposedAtOnce);
+  });
 });

@@ -1,4 +1,3 @@
-import type { InTurn } from '@lictor/base';
 import {
   type AclRequirement,
   apiGatewayConfig,
@@ -17,13 +16,13 @@ import {
   validateExtensions,
 } from '@lictor/mesh/internal';
 import {
-  cancelled,
   type ConfigEntry,
   type ConfigEntryChange,
   type ConfigEntryKind,
   LictorError,
   rejected,
   WILDCARD,
+  type WriteReply,
 } from '@lictor/protocol/internal';
 import { isName } from '../../fsm/catalog/guards.ts';
 import { virtualIpOf } from '../../fsm/catalog/virtual-ips.ts';
@@ -47,6 +46,7 @@ import { findGatewayServices } from '../../queries/gateway-links.ts';
 import type { StateStore } from '../../state/store.ts';
 import { virtualIpKey, virtualIpsTable } from '../../state/tables/catalog.ts';
 import { chainLinksOf, configEntriesTable, configEntryKindPrefix, configEntryName } from '../../state/tables/config-entries.ts';
+import type { EntryWriteOrder } from '../entry-write-order.ts';
 import type { ReadEndpoints, WriteContext, WriteEndpoint, WriteEndpoints } from '../types.ts';
 import { readTrustDomain, requireEnabled } from './connect-ca.ts';
 import { resolveConfigOf } from './shared/central-config.ts';
@@ -61,8 +61,7 @@ const SAMENESS_GROUP = 'sameness-group';
 const MAX_BATCH_ENTRIES = 1000;
 
 /** Writes one entry. Writing an unchanged entry succeeds without a log entry. */
-const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
-  const entry = parseAuthorizedEntry(request.entry, context.authorizer);
+async function apply(entry: ConfigEntry, cas: number | undefined, context: WriteContext): Promise<WriteReply<boolean>> {
   const reader = context.reader();
   requireFeaturesOf(entry, reader);
   const existing = readConfigEntry(reader, entry.Kind, entry.Name);
@@ -70,30 +69,23 @@ const apply: WriteEndpoint<'ConfigEntry.Apply'> = async (request, context) => {
   // checked too.
   if (existing !== undefined) authorizeEntryWrite(context.authorizer, existing);
   if (existing !== undefined && isSameEntry(existing, entry)) return { index: reader.appliedIndex, value: true };
-  if (matchesCas(existing, request.cas)) refuseConflicts([{ kind: entry.Kind, name: entry.Name, next: entry }], context);
-  const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(request.cas === undefined ? {} : { cas: request.cas }) };
+  if (matchesCas(existing, cas)) refuseConflicts([writeOf(entry)], context);
+  const body: ConfigEntryApplyBody = { ...currentNameRule(reader), entry, ...(cas === undefined ? {} : { cas }) };
   const { index, result } = await context.propose<boolean>(CONFIG_ENTRY_APPLY, body);
   return { index, value: result };
-};
+}
 
 /** Idempotent. Returns false only when a compare-and-set does not match. */
-const remove: WriteEndpoint<'ConfigEntry.Delete'> = async (request, context) => {
-  const kind = checkConfigEntryKind(request.kind);
-  authorizeEntryWrite(context.authorizer, { Kind: kind, Name: request.name });
+async function remove({ kind, name }: EntryChange, cas: number | undefined, context: WriteContext): Promise<WriteReply<boolean>> {
   const reader = context.reader();
-  const existing = readConfigEntry(reader, kind, request.name);
+  const existing = readConfigEntry(reader, kind, name);
   if (existing === undefined) return { index: reader.appliedIndex, value: true };
   authorizeEntryWrite(context.authorizer, existing);
-  if (matchesCas(existing, request.cas)) refuseConflicts([{ kind, name: existing.Name, next: undefined }], context);
-  const body: ConfigEntryDeleteBody = {
-    ...currentNameRule(reader),
-    kind,
-    name: request.name,
-    ...(request.cas === undefined ? {} : { cas: request.cas }),
-  };
+  if (matchesCas(existing, cas)) refuseConflicts([{ kind, name: existing.Name, next: undefined }], context);
+  const body: ConfigEntryDeleteBody = { ...currentNameRule(reader), kind, name, ...(cas === undefined ? {} : { cas }) };
   const { index, result } = await context.propose<boolean>(CONFIG_ENTRY_DELETE, body);
   return { index, value: result };
-};
+}
 
 export const configEntryReads = {
   'ConfigEntry.Get': (reader, request, context) => {
@@ -116,10 +108,23 @@ export const configEntryReads = {
   'ConfigEntry.ResolveServiceConfig': (reader, { service, upstreams, mode }) => resolveConfigOf(reader, service, upstreams, mode),
 } satisfies ReadEndpoints;
 
-export const configEntryWrites = {
-  'ConfigEntry.Apply': timed<'ConfigEntry.Apply'>('config_entry.apply', apply),
-  'ConfigEntry.Delete': timed<'ConfigEntry.Delete'>('config_entry.delete', remove),
-} satisfies WriteEndpoints;
+export function createConfigEntryWrites(order: EntryWriteOrder) {
+  return {
+    'ConfigEntry.Apply': timed<'ConfigEntry.Apply'>('config_entry.apply', (request, context) => {
+      const entry = parseAuthorizedEntry(request.entry, context.authorizer);
+      return order.run([writeOf(entry)], context, () => apply(entry, request.cas, context));
+    }),
+    'ConfigEntry.Delete': timed<'ConfigEntry.Delete'>('config_entry.delete', ({ kind, name, cas }, context) => {
+      const removal = { kind: checkConfigEntryKind(kind), name, next: undefined };
+      authorizeEntryWrite(context.authorizer, { Kind: removal.kind, Name: name });
+      return order.run([removal], context, () => remove(removal, cas, context));
+    }),
+  } satisfies WriteEndpoints;
+}
+
+function writeOf(entry: ConfigEntry): EntryChange {
+  return { kind: entry.Kind, name: entry.Name, next: entry };
+}
 
 /** Parses an entry that the caller wants to write. @throws LictorError when it is invalid, or the caller may not write it */
 export function parseAuthorizedEntry(input: Readonly<Record<string, unknown>>, authorizer: Authorizer): ConfigEntry {
@@ -217,49 +222,42 @@ export function createEdgeGatewayReads(place: IngressPlace) {
   } satisfies ReadEndpoints;
 }
 
-/**
- * Returns the writes of config entries, each of which begins when the previous one has been applied. Only the leader checks some rules
- * between entries, so two writes that were checked against the same state could break a rule together.
- */
-export function createOrderedConfigWrites(store: StateStore, inTurn: InTurn): ConfigWrites {
-  const writes: ConfigWrites = { ...configEntryWrites, ...createConfigEntryBatchWrites(store) };
-  const ordered =
-    <M extends ConfigWrite>(method: M): WriteEndpoint<M> =>
-    (request, context) =>
-      inTurn(() => (context.options.signal?.aborted === true ? Promise.reject(cancelled()) : writes[method](request, context)));
+export function createConfigEntryBatchWrites(store: StateStore, order: EntryWriteOrder) {
   return {
-    'ConfigEntry.Apply': ordered('ConfigEntry.Apply'),
-    'ConfigEntry.Delete': ordered('ConfigEntry.Delete'),
-    'ConfigEntry.ApplyBatch': ordered('ConfigEntry.ApplyBatch'),
-  };
-}
-
-export function createConfigEntryBatchWrites(store: StateStore) {
-  return {
-    'ConfigEntry.ApplyBatch': async ({ entries, isPlan }, context) => {
-      const reader = context.reader();
-      if (!hasFeature(reader, 'config-entry-batches'))
+    'ConfigEntry.ApplyBatch': async (request, context) => {
+      if (!hasFeature(context.reader(), 'config-entry-batches'))
         throw rejected('Batches can be written once all servers run a version that has them');
-      const value: ConfigEntryChange[] = parseBatch(entries, context).map((After) => {
-        requireFeaturesOf(After, reader);
-        const Before = readConfigEntry(reader, After.Kind, After.Name) ?? null;
-        if (Before === null) return { Action: 'create', Before, After };
-        authorizeEntryRead(context.authorizer, Before);
-        return { Action: isSameEntry(Before, After) ? 'none' : 'update', Before, After };
-      });
-      const writes = value
-        .filter(({ Action }) => Action !== 'none')
-        .map(({ Before, After }) => ({ entry: After, cas: Before?.ModifyIndex ?? 0 }));
-      refuseConflicts(
-        writes.map(({ entry }) => ({ kind: entry.Kind, name: entry.Name, next: entry })),
-        context,
-      );
-      if (!isPlan && writes.length > 0) return { index: (await context.propose(CONFIG_ENTRY_BATCH, { writes })).index, value };
-      const failure = store.rehearse((txn) => applyBatch(txn, { writes }));
-      if (failure !== undefined) throw new LictorError(failure.code, failure.message);
-      return { index: reader.appliedIndex, value };
+      const entries = parseBatch(request.entries, context);
+      return order.run(entries.map(writeOf), context, () => writeBatch(entries, request.isPlan, store, context));
     },
   } satisfies WriteEndpoints;
+}
+
+async function writeBatch(
+  entries: readonly ConfigEntry[],
+  isPlan: boolean,
+  store: StateStore,
+  context: WriteContext,
+): Promise<WriteReply<ConfigEntryChange[]>> {
+  const reader = context.reader();
+  const value: ConfigEntryChange[] = entries.map((After) => {
+    requireFeaturesOf(After, reader);
+    const Before = readConfigEntry(reader, After.Kind, After.Name) ?? null;
+    if (Before === null) return { Action: 'create', Before, After };
+    authorizeEntryRead(context.authorizer, Before);
+    return { Action: isSameEntry(Before, After) ? 'none' : 'update', Before, After };
+  });
+  const writes = value
+    .filter(({ Action }) => Action !== 'none')
+    .map(({ Before, After }) => ({ entry: After, cas: Before?.ModifyIndex ?? 0 }));
+  refuseConflicts(
+    writes.map(({ entry }) => writeOf(entry)),
+    context,
+  );
+  if (!isPlan && writes.length > 0) return { index: (await context.propose(CONFIG_ENTRY_BATCH, { writes })).index, value };
+  const failure = store.rehearse((txn) => applyBatch(txn, { writes }));
+  if (failure !== undefined) throw new LictorError(failure.code, failure.message);
+  return { index: reader.appliedIndex, value };
 }
 
 /** @throws LictorError when an entry is invalid or repeated, or the caller may not write it */

@@ -1,9 +1,8 @@
 import type { Authorizer } from '@lictor/mesh/internal';
 import type { GatewayService, ServiceQuery } from '@lictor/protocol/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Answer, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
+import { type Answer, configEntryWrites, createEndpointHarness, type EndpointHarness, registration } from '../../testing/endpoints.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
-import { configEntryWrites } from './config-entry.ts';
 import { healthReads } from './health.ts';
 
 let server: EndpointHarness;

@@ -1,4 +1,4 @@
-import type { Clock, InTurn } from '@lictor/base';
+import type { Clock } from '@lictor/base';
 import type { IngressPlace } from '@lictor/mesh/internal';
 import type { ServerRpc } from '@lictor/protocol/internal';
 import type { SnapshotFiles } from '@lictor/raft/internal';
@@ -6,6 +6,7 @@ import type { ServerAclConfig } from '../../acl/config.ts';
 import type { AclLeader } from '../../acl/leader.ts';
 import type { VerifierOf } from '../../auth-methods/verifiers.ts';
 import type { ConfigReplication } from '../../replication/config-entries/replicator.ts';
+import type { EntryWriteOrder } from '../entry-write-order.ts';
 import { SlicedReads } from '../sliced-reads.ts';
 import type { EndpointTable } from '../types.ts';
 import { createAclAccessReads, createAclAccessWrites, resolveToken } from './acl/access.ts';
@@ -21,7 +22,13 @@ import { type AutoConfigServices, createAutoConfigReads, createAutoConfigWrites 
 import { createAutoEncryptWrites } from './auto-encrypt.ts';
 import { catalogReads, catalogWrites } from './catalog.ts';
 import { configReplicationReads, createConfigReplicationAsyncReads, withWritesInPrimary } from './config-entry-replication.ts';
-import { configEntryReads, createOrderedConfigWrites, createDiscoveryChainReads, createEdgeGatewayReads } from './config-entry.ts';
+import {
+  configEntryReads,
+  createConfigEntryBatchWrites,
+  createConfigEntryWrites,
+  createDiscoveryChainReads,
+  createEdgeGatewayReads,
+} from './config-entry.ts';
 import { createConnectCaReads, createConnectCaWrites } from './connect-ca.ts';
 import { coordinateReads, type CoordinateSink, createCoordinateWrites } from './coordinate.ts';
 import { createDoctorAsyncReads, createDoctorReads, type ScheduleOperations } from './doctor.ts';
@@ -57,8 +64,8 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
   readonly acl: AclLeader | undefined;
   /** Undefined unless this datacenter copies the config entries of the primary. */
   readonly configReplication: ConfigReplication | undefined;
-  /** Runs the writes of config entries one at a time, together with those of the leader's bootstrap. */
-  readonly inEntryTurn: InTurn;
+  /** Orders the writes of config entries, together with those of the leader's bootstrap. */
+  readonly entryOrder: EntryWriteOrder;
   /** Carries writes to the primary datacenter. */
   readonly server: ServerRpc;
   readonly clock: Clock;
@@ -83,9 +90,9 @@ export interface EndpointServices extends AutoConfigServices, SnapshotServices, 
 
 /** Collects the endpoints of all groups. */
 export function createEndpoints(services: EndpointServices): EndpointTable {
-  const { acl, aclConfig, autopilot, consensus } = services;
+  const { acl, aclConfig, autopilot, consensus, entryOrder } = services;
   const sliced = new SlicedReads(services.store, services.clock);
-  const localConfigWrites = createOrderedConfigWrites(services.store, services.inEntryTurn);
+  const localConfigWrites = { ...createConfigEntryWrites(entryOrder), ...createConfigEntryBatchWrites(services.store, entryOrder) };
   return {
     reads: {
       'ACL.ResolveToken': resolveToken,

@@ -3,8 +3,8 @@ import { decode, type IntentionRequest, intentionRequest, LictorError } from '@l
 import { beforeEach, describe, expect, it } from 'vitest';
 import { INTENTION_APPLY } from '../../fsm/commands/intention.ts';
 import { StateStore } from '../../state/store.ts';
-import { createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
-import { configEntryReads, configEntryWrites } from './config-entry.ts';
+import { configEntryWrites, createEndpointHarness, type EndpointHarness } from '../../testing/endpoints.ts';
+import { configEntryReads } from './config-entry.ts';
 import { createIntentionReads, intentionWrites } from './intention.ts';
 
 const UNKNOWN_ID = '00000000-0000-0000-0000-000000000000';
