@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import * as tls from 'node:tls';
+import { SteadyClock } from '@lictor/base/testing';
 import type { IssuedCert } from '@lictor/protocol/internal';
 import { createClient } from '@lictor/sdk';
 import { join } from '@lictor/sdk/connect';
@@ -100,7 +101,7 @@ async function startPaths(): Promise<void> {
     proxies.start(dc2, sidecar('far', serving)),
   ]);
 
-  const client = createClient({ address: dc1.agent.address });
+  const client = createClient({ address: dc1.agent.address, clock: new SteadyClock() });
   const program = await join('native', { client });
   stack.defer(() => program.close({ drainMs: 0 }).then(() => client.close()));
   program.createTlsServer(application, options).listen(0, '127.0.0.1');

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { freePorts, LICTOR, type TestProcess } from '../../support/process.ts';
 import type { TestMesh } from '../../traffic/support/mesh.ts';
 
+const STEADY_TIME = `NODE_OPTIONS=--import=${new URL('steady-time.mjs', import.meta.url).href}`;
+
 interface ProxyPlan {
   /** The value of `LICTOR_THREADS`. Default: one thread. */
   readonly threads?: string;
@@ -29,7 +31,7 @@ export class WatchedProxies {
     const [Port = 0, adminPort = 0] = await freePorts(2);
     await mesh.put('/v1/agent/service/register', { Kind: 'connect-proxy', Address: '127.0.0.1', Port, ...registration });
     const flags = [`-proxy-id=${registration.Name}`, `-admin-addr=127.0.0.1:${adminPort}`, '-drain-timeout=0s', '-log-level=debug'];
-    const process = mesh.agent.spawn('env', `LICTOR_THREADS=${threads}`, LICTOR, 'connect', 'proxy', ...flags);
+    const process = mesh.agent.spawn('env', STEADY_TIME, `LICTOR_THREADS=${threads}`, LICTOR, 'connect', 'proxy', ...flags);
     const proxy = { process, adminPort, socketsPerTunnel, countsTunnels: /^(?:mesh|terminating)-/.test(String(registration['Kind'])) };
     this.#proxies.push(proxy);
     this.#controlPorts.add(adminPort).add(mesh.agent.ports.http);
