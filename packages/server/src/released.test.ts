@@ -56,7 +56,8 @@ describe('createServerConfig', () => {
     });
     await Promise.all(servers.map((server) => server.start()));
     await until(() => servers.every(({ consensus }) => consensus.leaderAddress !== ''));
-    expect(servers.map(({ consensus }) => consensus.configuration().Servers.length)).toEqual([3, 3, 3]);
+    // A server that joins hears from the leader before it has the entry with the membership.
+    await expect.poll(() => servers.map(({ consensus }) => consensus.configuration().Servers.length)).toEqual([3, 3, 3]);
   });
 
   it('takes the interval of heartbeats under its first name, too', () => {

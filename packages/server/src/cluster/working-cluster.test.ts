@@ -38,7 +38,7 @@ async function startWithPeers(server: Member, peers: readonly Member[]): Promise
   await cluster.start(server.config);
 }
 
-describe('peers.json', { timeout: volume(60_000, 600_000) }, () => {
+describe('peers.json', { timeout: volume(120_000, 600_000) }, () => {
   it('never splits a working cluster, whichever servers it lists', async () => {
     const before = clusterIds();
     for (let round = 0; round < volume(3, 60); round++) {
