@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Finished, freePortRange, freePorts, LICTOR, type PortRange, run, sidecarPortsFlag, TestProcess } from './process.ts';
+import { type Finished, freePortRange, freePorts, LICTOR, type PortRange, run, sidecarPortsFlag, TestProcess, until } from './process.ts';
 
 const PORT_FLAGS = ['http', 'dns', 'grpc', 'server', 'serf-lan', 'serf-wan'] as const;
 
@@ -43,15 +43,8 @@ export class TestAgent {
   }
 
   async leader(): Promise<void> {
-    for (let attempt = 0; attempt < 300; attempt++) {
-      const answer = await fetch(`http://${this.address}/v1/status/leader`).then(
-        (response) => response.text(),
-        () => '""',
-      );
-      if (answer.length > 2 && answer.startsWith('"')) return;
-      await new Promise((wake) => setTimeout(wake, 20));
-    }
-    throw new Error(`no leader:\n${this.process.output}`);
+    const hasLeader = async (): Promise<boolean> => (await this.json<string>('/v1/status/leader')) !== '';
+    await until(hasLeader, () => `the agent has a leader:\n${this.process.output}`, { retryErrors: true });
   }
 
   /** Runs a CLI command to its end. */
