@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { volume } from '@lictor/test-kit';
+import { requires, volume } from '@lictor/test-kit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestCluster } from '../cluster/support/cluster.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
@@ -32,7 +32,9 @@ describe('a server near its memory limit', () => {
     });
   });
 
-  it.runIf(CAN_MOUNT)('of its control group does the same below the limit, and takes any number of replaced values', async () => {
+  const canLimit = requires('root, to mount a control group', CAN_MOUNT);
+
+  it.runIf(canLimit)('of its control group does the same below the limit, and takes any number of replaced values', async () => {
     const server = await start({}, ['unshare', '-m', 'sh', '-c', LIMITED, 'sh']);
     let peakBytes = 0;
     const value = randomBytes(500_000);
