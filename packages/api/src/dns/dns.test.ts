@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import { seededRandom, silentLogger, silentMetrics } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
-import { FakeClock } from '@lictor/base/testing';
+import { FakeClock, freePorts } from '@lictor/base/testing';
 import type { RuntimeConfig } from '@lictor/config/internal';
 import {
   type AddressOwner,
@@ -370,7 +370,8 @@ describe('over real sockets', () => {
     };
     const deps = { clock: systemClock, random: seededRandom(5), logger: silentLogger, metrics: silentMetrics };
     const handler = createDnsHandler({ ...deps, config: () => config as unknown as RuntimeConfig, server });
-    dns = new DnsServer({ host: '127.0.0.1', port: 0 }, { ...deps, handler });
+    const [port = 0] = await freePorts(1);
+    dns = new DnsServer({ host: '127.0.0.1', port }, { ...deps, handler });
     await dns.start();
   });
   afterAll(async () => {
