@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { sampleOf } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../support/process.ts';
-import { type Answer, ask } from './support/apps.ts';
+import { type Answer, ask, createEchoApp } from './support/apps.ts';
 import { HTTP_EVERYWHERE, PROXIES, TestMesh } from './support/mesh.ts';
 import {
   interpret,
@@ -19,6 +19,8 @@ import {
 type Filter = Partial<Pick<Setup, 'filters' | 'responseFilters' | 'router'>>;
 
 const [MIRROR_PORT = 0] = await freePorts(1);
+/** A server that closes an idle connection fails the request that a proxy sends on it at that moment. */
+const KEEP_CONNECTIONS = { keepAliveTimeout: 0 };
 const ORIGIN = 'https://shop.test';
 const ELSEWHERE = { Scheme: 'https', Hostname: 'elsewhere.test' };
 
@@ -153,7 +155,7 @@ describe("every pair of filters, on a gateway's rule and on the router behind it
   let mesh: TestMesh;
   let port = 0;
   const copies = new Set<string>();
-  const mirror = createServer(({ headers, url }, response) => {
+  const mirror = createServer(KEEP_CONNECTIONS, ({ headers, url }, response) => {
     copies.add(`${headers.host} ${url}`);
     response.writeHead(500).end();
   });
@@ -162,7 +164,7 @@ describe("every pair of filters, on a gateway's rule and on the router behind it
     mesh = await TestMesh.start();
     mirror.listen(MIRROR_PORT, '127.0.0.1');
     await mesh.write(HTTP_EVERYWHERE, ...entries());
-    await Promise.all([mesh.service('default'), mesh.service('routed')]);
+    await Promise.all(['default', 'routed'].map((name) => mesh.service(name, { app: createEchoApp(name, KEEP_CONNECTIONS) })));
     [port = 0] = await freePorts(1);
     await mesh.write({ Kind: 'api-gateway', Name: 'edge', Listeners: [{ Name: 'main', Port: port, Protocol: 'http' }] });
     await mesh.put('/v1/agent/service/register', { Kind: 'api-gateway', Name: 'edge', Address: '127.0.0.1' });

@@ -7,6 +7,7 @@ import {
   type OutgoingHttpHeaders,
   request,
   type Server,
+  type ServerOptions,
 } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -38,8 +39,8 @@ export interface Question {
 const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
 /** Answers requests with an `Echo`, and returns the messages of WebSockets. */
-export function createEchoApp(app: string): Server {
-  return createServer((incoming, response) => {
+export function createEchoApp(app: string, options: ServerOptions = {}): Server {
+  return createServer(options, (incoming, response) => {
     const answer = (body: string): void => {
       const echo: Echo = { app, target: incoming.url ?? '', received: incoming.headers, body };
       response.writeHead(200, { 'content-type': 'application/json', 'x-internal': 'yes' }).end(JSON.stringify(echo));
