@@ -6,6 +6,11 @@ import { HTTP_EVERYWHERE, PROXIES, TestMesh } from './support/mesh.ts';
 
 const router = (HTTP: object, Destination = {}) => ({ Kind: 'service-router', Routes: [{ Match: { HTTP }, Destination }] });
 const hashing = (policy: object) => ({ Kind: 'service-resolver', LoadBalancer: { Policy: 'maglev', HashPolicies: [policy] } });
+const ring = (RingHashConfig: object) => ({ Kind: 'service-resolver', LoadBalancer: { Policy: 'ring_hash', RingHashConfig } });
+const denial = (Regex: string) => ({
+  Kind: 'service-intentions',
+  Sources: [{ Name: 'web', Permissions: [{ Action: 'deny', HTTP: { Header: [{ Name: 'x-user', Regex }] } }] }],
+});
 const limits = (InstanceLevel: object) => ({ Kind: 'service-defaults', Protocol: 'http', RateLimits: { InstanceLevel } });
 
 /** The servers accept each of these from the owner of one service. */
@@ -24,6 +29,11 @@ const ENTRIES = {
   },
   'a hash policy without a field': hashing({ Terminal: true }),
   'a line break in a hash policy': hashing({ Field: 'header', FieldValue: 'x-user\n' }),
+  'an intention with an open quotation in an expression': denial('\\Qa.b'),
+  'an intention with a repeated anchor': denial('^*admin'),
+  'a ring with only a minimum': ring({ MinimumRingSize: 64 }),
+  'a ring below the default minimum': ring({ MaximumRingSize: 512 }),
+  'a ring below its own minimum': ring({ MinimumRingSize: 9, MaximumRingSize: 1 }),
   'a huge rate limit': limits({ RequestsPerSecond: 9_999_999_999 }),
   'a burst below the rate': limits({ RequestsPerSecond: 10, RequestsMaxBurst: 1 }),
 };
@@ -67,7 +77,7 @@ describe.each(PROXIES)('%s gateways that several services share', (kind) => {
   });
 
   it('get new routes while one service has a new cluster that Envoy rejects', async () => {
-    const LoadBalancer = { Policy: 'ring_hash', RingHashConfig: { MaximumRingSize: 512 } };
+    const LoadBalancer = { Policy: 'ring_hash', RingHashConfig: { MaximumRingSize: 2 ** 24 } };
     await mesh.write({ Kind: 'service-resolver', Name: 'newcomer', LoadBalancer });
     await writeRoute('newcomer');
     onTestFinished(() => mesh.remove('http-route', 'newcomer'));

@@ -15,7 +15,7 @@ const defaults = (fields: object) => ({ Kind: 'proxy-defaults', Name: 'global', 
 /** The servers accept each of these, as Consul's do. */
 const ENTRIES = {
   'a cluster that cannot be encoded': ring({ MaximumRingSize: -1 }),
-  'a cluster that Envoy rejects': ring({ MinimumRingSize: 9, MaximumRingSize: 1 }),
+  'a cluster that Envoy rejects': ring({ MaximumRingSize: 2 ** 24 }),
   'a public listener that cannot be built': defaults({ Config: { envoy_public_listener_json: '{' } }),
   'a required extension that fails': defaults({
     EnvoyExtensions: [
@@ -78,6 +78,7 @@ describe.each(CALLEES)('the %s %s of a service with the protocol %s', (kind, rol
     for (const socket of agentConnections.splice(0)) socket.destroy();
     await decide('deny');
     await decide('allow');
+    await isReported();
     await mesh.remove(entry.Kind, entry.Name);
     await expect.poll(status).toBe('current,current');
   });

@@ -15,6 +15,7 @@ export const NO_PANIC = { healthy_panic_threshold: { value: 0 } };
  */
 const OVERPROVISIONING = 1_000_000;
 const DEFAULT_EJECTION_PERCENT = 10;
+const DEFAULT_MINIMUM_RING_SIZE = 1024;
 
 /** Envoy keeps one host for each address, so a stale registration must not stand beside a healthy one that has its address. */
 export function membersOf<T extends Instance>(healthy: readonly T[], unhealthy: readonly T[] = []): readonly (T & Member)[] {
@@ -105,9 +106,18 @@ export function protocolOptions(protocol: string): Cluster {
 export function balancerOptions({ Policy, RingHashConfig: ring, LeastRequestConfig: least }: ChainLoadBalancer = {}): Cluster {
   return {
     lb_policy: Policy?.toUpperCase() as Cluster['lb_policy'],
-    ring_hash_lb_config: ring && { minimum_ring_size: ring.MinimumRingSize, maximum_ring_size: ring.MaximumRingSize },
+    ring_hash_lb_config: ring && ringSizes(ring.MinimumRingSize, ring.MaximumRingSize),
     least_request_lb_config: least && { choice_count: least.ChoiceCount && Math.max(2, least.ChoiceCount) },
   };
+}
+
+/**
+ * Lowers the minimum to the maximum, as the built-in proxy does. Envoy notices a larger minimum only after it has stored the cluster. That
+ * cluster then never finishes warming, which stops the updates of all other clusters.
+ */
+function ringSizes(minimum: number | undefined, maximum: number | undefined): Cluster['ring_hash_lb_config'] {
+  const exceedsMaximum = maximum !== undefined && (minimum ?? DEFAULT_MINIMUM_RING_SIZE) > maximum;
+  return { minimum_ring_size: exceedsMaximum ? maximum : minimum, maximum_ring_size: maximum };
 }
 
 /** Returns the function that finds the instances of a cluster in any snapshot of its upstream. All proxies with that cluster share them. */

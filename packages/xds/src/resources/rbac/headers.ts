@@ -8,8 +8,8 @@ export const JOIN_FILTER = 'lictor.join_header_lines';
 const HEADER_TOKEN = /^[!#$%&'*+\-.^`|~\w]+$/;
 /** In RE2 `\C` is any byte, while `.` matches only valid UTF-8. */
 const ANYTHING = String.raw`\C*`;
-/** Matches the anchors of a pattern. Escapes and classes, in which `^` and `$` are no anchors, go into the first group to be kept. */
-const ANCHOR = /[$^]|\\[Az]|(\\Q.*?\\E|\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\])/gs;
+/** Matches the anchors of a pattern. `^` and `$` are no anchors in quoted text (first group), or in escapes and classes (second). */
+const ANCHOR = /[$^]|\\[Az]|\\Q(.*?)(?:\\E|$)|(\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\])/gs;
 
 /**
  * A header may be a list with commas. A value that counts against the caller is looked for in every element, so that a second value
@@ -62,5 +62,10 @@ function inAnyElement(name: string, match: IntentionHeaderMatch): Condition {
     return hasElement(`${Suffix || Contains ? ANYTHING : ''}${text}${Prefix || Contains ? ANYTHING : ''}`);
   }
   // No pattern matches a value that is not UTF-8, so such a value counts as a match and cannot evade a denial (Envoy CVE-2026-73552).
-  return anyOf(hasElement(Regex.replace(ANCHOR, '$1')), allOf(matches(ANYTHING), not(matches('.*'))));
+  return anyOf(hasElement(asSubpattern(Regex)), allOf(matches(ANYTHING), not(matches('.*'))));
+}
+
+/** Makes a pattern fit inside another. An anchor becomes an empty group, because a quantifier may follow it, and `\Q` may lack its `\E`. */
+function asSubpattern(pattern: string): string {
+  return pattern.replace(ANCHOR, (_, quoted?: string, kept?: string) => (quoted === undefined ? (kept ?? '(?:)') : `\\Q${quoted}\\E`));
 }
