@@ -73,6 +73,22 @@ it('sends a new route whose mirror has an unusable cluster, and reports that clu
   expect(session.rejections()).toMatchObject([{ names: ['copies'], detail: expect.stringContaining('-1') }]);
 });
 
+it('sends a listener with intentions after the secret that admits its callers', () => {
+  const session = new AdsSession('delta');
+  const update = (version: string) => {
+    const resource = { name: 'db', version, children: [], clusters: [], bytes: Buffer.of() };
+    const listeners = new Map([['db', { ...resource, hasIntentions: true }]]);
+    session.update({ ...resourcesOf([]), secrets: new Map([['db', resource]]), listeners });
+    return session.takeResponses();
+  };
+  for (const kind of ['secrets', 'listeners'] as const) session.receive({ ...REQUEST, kind, subscribe: ['db'] });
+  const [secrets, listeners] = update('1');
+  session.receive({ ...REQUEST, kind: 'listeners', nonce: listeners!.nonce });
+  expect(update('2')).toEqual([]);
+  session.receive({ ...REQUEST, kind: 'secrets', nonce: secrets!.nonce });
+  expect(session.takeResponses()).toMatchObject([{ kind: 'secrets' }, { kind: 'listeners' }]);
+});
+
 function namesOf(count: number, length: number): string[] {
   return Array.from({ length: count }, (_, at) => String(at).padEnd(length, 'x'));
 }

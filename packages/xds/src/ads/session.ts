@@ -23,6 +23,8 @@ const MAX_UNKNOWN_MIB = 24;
  * 4. The endpoints of a changed cluster and the routes of a changed listener are sent again, because Envoy waits for them to warm it.
  * 5. Clusters are removed when the proxy has accepted all listeners, routes and filters; endpoints and secrets after that.
  * 6. Filters are never removed. Connections of a former listener still pass them, and the proxy gives them up when the last one has ended.
+ * 7. A listener with intentions is sent after the secrets of its update. Otherwise a denied TCP caller could connect to the new listener
+ *    under the old rules, and no drain would end that connection.
  */
 export class AdsSession {
   readonly #of: Readonly<Record<ResourceKind, Subscription>>;
@@ -110,7 +112,7 @@ export class AdsSession {
     const subscription = this.#of[kind];
     if (!subscription.canSend) return undefined;
     const due = subscription.due();
-    const ready = due.filter((resource) => !this.#lacksCluster(kind, resource));
+    const ready = due.filter((resource) => !this.#lacksCluster(kind, resource) && !this.#lacksSecret(resource));
     const isComplete = ready.length === due.length;
     if (!isComplete && (subscription.expectsAll || kind === 'filters')) return undefined;
     const obsolete = subscription.obsolete();
@@ -137,6 +139,10 @@ export class AdsSession {
     // that, because they carry the intentions. Neither can shared routes, because one service would stop the updates of all others.
     const keepsRoute = kind === 'routes' && !this.#sharesRoutes && routes.versionOf(resource.name) !== '';
     return lacking.some((name) => !clusters.isRejected(name) || (keepsRoute && !resource.mirrors?.includes(name)));
+  }
+
+  #lacksSecret({ hasIntentions }: EncodedResource): boolean {
+    return hasIntentions === true && this.#of.secrets.hasBacklog();
   }
 
   #mayRemove(kind: ResourceKind): boolean {

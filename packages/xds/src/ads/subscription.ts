@@ -121,6 +121,11 @@ export class Subscription {
     });
   }
 
+  /** True when a resource has to wait for the answer to an earlier response. */
+  hasBacklog(): boolean {
+    return this.#pending !== undefined && !new Set(this.due()).isSubsetOf(new Set(this.#pending.resources));
+  }
+
   /** The names that the proxy has, and that no longer exist. */
   obsolete(): string[] {
     return [...this.#held.keys()].filter((name) => !this.available.has(name));

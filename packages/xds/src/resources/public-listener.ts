@@ -72,22 +72,21 @@ function secure(set: ResourceSet, { filters = [], ...chain }: FilterChain): Filt
   const last = filters.at(-1);
   if (!isHttpLike(Inbound.Protocol) || last?.typed_config?.['@type'] !== typeUrlOf(HTTP_MANAGER)) {
     const authorized = authorizeConnections(set, Service, Inbound, filters);
-    const filter_metadata = { ...chain.metadata?.filter_metadata, ...authorized.metadata?.filter_metadata };
-    return {
-      ...chain,
-      ...authorized,
-      metadata: { ...chain.metadata, filter_metadata },
-      transport_socket: inboundTls(set, Leaf, Inbound, false),
-    };
+    return mergeChains(chain, { ...authorized, transport_socket: inboundTls(set, Leaf, Inbound, false) });
   }
   const manager = { max_request_headers_kb: maxHeadersKb(set.config), ...(last.typed_config as HttpManager) };
   const typed_config = typed(HTTP_MANAGER, authorizeRequests(set, Service, Inbound, manager));
-  return {
+  return mergeChains(chain, {
     ...lockedOutCallers(Inbound),
-    ...chain,
     transport_socket: inboundTls(set, Leaf, Inbound, true),
     filters: filters.with(-1, { ...last, typed_config }),
-  };
+  });
+}
+
+/** Keeps the metadata of both chains, because the user's filters may read theirs, and Lictor's drains the connections of denied callers. */
+function mergeChains(custom: FilterChain, added: FilterChain): FilterChain {
+  const filter_metadata = { ...custom.metadata?.filter_metadata, ...added.metadata?.filter_metadata };
+  return { ...custom, ...added, ...(added.metadata && { metadata: { ...custom.metadata, filter_metadata } }) };
 }
 
 /** The chains of the public listener. In permissive mode, a connection that was meant for the application's own port passes unchecked. */
