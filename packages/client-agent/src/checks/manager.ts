@@ -96,7 +96,7 @@ export class CheckManager implements LocalChecks {
     const check = createCheckRow(config().nodeName, definition, service, previous, origin);
     const wasStored = state.checks.get(id)?.source === 'api';
     state.putCheck({ check, definition, token: options.token, source: options.source });
-    if (options.source === 'api') store.saveCheck({ check, definition, token: options.token.reveal() });
+    if (options.source === 'api') store.saveCheck({ check, definition, isActive: true, token: options.token.reveal() });
     else if (wasStored) store.removeCheck(id);
     // An initial status counts as the first report, so that it expires like one.
     if (
@@ -130,7 +130,7 @@ export class CheckManager implements LocalChecks {
   /** Restores the checks of the last run whose services are registered again, and drops the others. */
   restore(): void {
     const { state, store, logger, config } = this.#deps;
-    for (const { check, definition, token } of store.loadChecks()) {
+    for (const { check, definition, isActive, token } of store.loadChecks()) {
       const service = state.liveServices.get(check.ServiceID);
       const isOrphan = check.ServiceID !== '' && service === undefined;
       // A definition in the configuration files takes precedence.
@@ -151,7 +151,12 @@ export class CheckManager implements LocalChecks {
           );
         }
       } catch (error) {
-        logger.warn('a stored check could not be restored', { check: check.CheckID, error: LictorError.from(error).message });
+        const { message } = LictorError.from(error);
+        logger.warn('a stored check could not be restored', { check: check.CheckID, error: message });
+        if (isActive !== true || definition === undefined) continue;
+        // The service would look healthy without the check. Its file stays, so that it runs again when the agent allows that.
+        const row = createCheckRow(config().nodeName, definition, service, undefined, 'service');
+        state.putCheck({ ...options, check: { ...row, Status: 'critical', Output: message } });
       }
     }
     store.retainCheckStates(state.liveChecks.keys());

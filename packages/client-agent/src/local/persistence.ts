@@ -16,6 +16,8 @@ export interface StoredCheck {
   readonly check: HealthCheck;
   /** The check's definition; absent for maintenance checks. */
   readonly definition?: CheckDefinition;
+  /** Absent in the files of earlier releases, which also kept the files of checks that they no longer ran. */
+  readonly isActive?: true;
   readonly token: string;
 }
 

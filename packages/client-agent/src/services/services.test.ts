@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { LictorError, NO_TOKEN, Secret } from '@lictor/protocol/internal';
 import { afterEach, describe, expect, it } from 'vitest';
 import { checkOf } from '../checks/testing/definitions.ts';
+import { createFileStore } from '../local/index.ts';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 
 const API = { token: NO_TOKEN, source: 'api' } as const;
@@ -207,6 +208,24 @@ describe('the state after a restart', () => {
     await second.clock.advance(elapsedMs);
     await second.agent.start();
     expect(second.agent.checks.get('service:web')?.Status).toBe(expected);
+  });
+
+  it.each([
+    ['has a script check as critical while scripts are disabled', true, 'critical'],
+    ['does not bring back a script check that an earlier release may have stopped long ago', false, undefined],
+  ])('%s', async (_, isActive, expected) => {
+    const folder = dataDir();
+    const first = await start({ dataDir: folder, enableScriptChecks: true });
+    await first.agent.services.register(serviceOf({ name: 'web', check: { args: ['true'], interval: '1h', status: 'passing' } }), API);
+    await first.agent.stop();
+    const store = createFileStore(folder, first.logger);
+    if (!isActive) for (const { isActive: _isActive, ...stored } of store.loadChecks()) store.saveCheck(stored);
+    await store.settled();
+    const second = await start({ dataDir: folder });
+    expect(second.catalog.checks.get('service:web')?.Status).toBe(expected);
+    await second.agent.stop();
+    const third = await start({ dataDir: folder, enableScriptChecks: true });
+    expect(third.catalog.checks.get('service:web')?.Status).toBe('passing');
   });
 
   it('does not have a TTL report that has expired', async () => {
