@@ -129,7 +129,6 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     acl: permissions && { permissions, datacenter: initial.datacenter },
   });
   const endTls = deps.httpsIdentity?.onChange(() => checkTls.reset());
-  const unsubscribe = deps.onServersFound?.(() => cache.serversFound());
   if (initial.connect.enabled) {
     const registeredName = (name: string): string | undefined => state.registeredName(name);
     cache.serveLeaves(
@@ -186,6 +185,11 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
     clusterSize: () => membership.clusterSize,
   });
   tokens.onChange(() => syncer.tokensChanged());
+  const unsubscribe = deps.onServersFound?.(() => {
+    cache.serversFound();
+    // On a server this event is a new leader, which has the same catalog.
+    if (!initial.server) syncer.serversFound();
+  });
   const coordinates = new CoordinateSender({
     server,
     clock,

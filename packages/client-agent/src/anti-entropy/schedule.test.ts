@@ -62,6 +62,18 @@ describe('the schedule of anti-entropy', () => {
     expect(wakeAtMs).toBeLessThanOrEqual(1_000);
   });
 
+  it('backs off while the servers do not answer, until a sync succeeds', () => {
+    const schedule = new SyncSchedule({ ...seededRandom(1), float: () => 0 }, () => 1);
+    const fail = (): number | undefined => {
+      schedule.start();
+      return schedule.failed(0, new LictorError('outcome-unknown', 'closed')).wakeAtMs;
+    };
+    expect(Array.from({ length: 7 }, fail)).toEqual([500, 1_000, 2_000, 4_000, 8_000, 15_000, 15_000]);
+    schedule.start();
+    schedule.done(0);
+    expect(fail()).toBe(500);
+  });
+
   it('does nothing after it is stopped', () => {
     const schedule = started();
     schedule.stop();

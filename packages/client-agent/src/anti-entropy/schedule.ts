@@ -1,12 +1,14 @@
-import type { Random } from '@lictor/base';
+import { longestBackoffMs, type Random } from '@lictor/base';
 import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 
 /** The interval of Consul's anti-entropy (developer.hashicorp.com/consul/docs/concept/consistency). */
 export const FULL_SYNC_INTERVAL_MS = 60_000;
 const RETRY_MS = 15_000;
 const FAILOVER_RETRY_MS = 500;
-/** The errors during an election, and of a call whose server has failed or lost its leadership. */
-const FAILOVERS: ReadonlySet<ErrorCode> = new Set(['no-leader', 'outcome-unknown', 'deadline-exceeded']);
+/** The agents of a small cluster spread their syncs with a new server over this time, as in Consul. */
+const NEW_SERVER_SPREAD_MS = 3_000;
+/** The errors of a call whose server has failed, has lost its leadership, or is overloaded. */
+const UNANSWERED: ReadonlySet<ErrorCode> = new Set(['outcome-unknown', 'deadline-exceeded']);
 const SMALL_CLUSTER = 128;
 
 export type SyncKind = 'full' | 'partial';
@@ -40,6 +42,8 @@ export class SyncSchedule {
   #state: SyncState = { kind: 'stopped' };
   #isFullWanted = false;
   #fullAtMs = 0;
+  /** The syncs that got no answer since the last successful one. */
+  #unanswered = 0;
 
   constructor(random: Random, clusterSize: () => number) {
     this.#random = random;
@@ -74,6 +78,14 @@ export class SyncSchedule {
     return this.dirty();
   }
 
+  /** Brings the next full sync forward, because new servers may have another catalog, as after a recovery. */
+  serversFound(nowMs: number): SyncEffects {
+    const atMs = nowMs + NEW_SERVER_SPREAD_MS * scaleFactor(this.#clusterSize()) * this.#random.float();
+    if (this.#state.kind === 'retrying') return this.#retryAt(Math.min(this.#state.retryAtMs, atMs));
+    this.#fullAtMs = Math.min(this.#fullAtMs, atMs);
+    return this.#state.kind === 'idle' ? { wakeAtMs: this.#fullAtMs } : NOTHING;
+  }
+
   due(nowMs: number): SyncEffects {
     const state = this.#state;
     if (state.kind === 'retrying' && nowMs >= state.retryAtMs) return this.#run('full');
@@ -82,6 +94,7 @@ export class SyncSchedule {
 
   done(nowMs: number): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
+    this.#unanswered = 0;
     if (this.#isFullWanted) return this.#run('full');
     const { sync, isDirty } = this.#state;
     if (sync === 'full') this.#fullAtMs = nowMs + this.#fullIntervalMs();
@@ -92,10 +105,18 @@ export class SyncSchedule {
 
   failed(nowMs: number, error: unknown): SyncEffects {
     if (this.#state.kind !== 'syncing') return NOTHING;
-    // A failover ends soon, and a new token may help at once; other failures get a longer pause.
-    const isFailover = error instanceof LictorError && FAILOVERS.has(error.code);
-    const baseMs = isFailover || this.#isFullWanted ? FAILOVER_RETRY_MS : RETRY_MS;
-    const retryAtMs = nowMs + baseMs * (1 + this.#random.float());
+    const { code } = LictorError.from(error);
+    if (UNANSWERED.has(code)) this.#unanswered += 1;
+    return this.#retryAt(nowMs + this.#retryPauseMs(code) * (1 + this.#random.float()));
+  }
+
+  /** A failover ends soon, and a new token may help at once. Servers that keep failing to answer may be overloaded, so that pause grows. */
+  #retryPauseMs(code: ErrorCode): number {
+    if (code === 'no-leader' || this.#isFullWanted) return FAILOVER_RETRY_MS;
+    return UNANSWERED.has(code) ? longestBackoffMs({ firstMs: FAILOVER_RETRY_MS, maxMs: RETRY_MS }, this.#unanswered) : RETRY_MS;
+  }
+
+  #retryAt(retryAtMs: number): SyncEffects {
     this.#state = { kind: 'retrying', retryAtMs };
     return { wakeAtMs: retryAtMs };
   }

@@ -75,6 +75,28 @@ describe('writing differences to the catalog', () => {
     expect([catalog.services.size, catalog.checks.size, state.checks.size]).toEqual([0, 0, 0]);
   });
 
+  it('keeps the checks of a service whose removal is refused', async () => {
+    const { state, catalog, deps } = setUp();
+    const check = createMaintenanceRow('n', state.liveServices.get('b'), '');
+    state.putCheck({ check, token: NO_TOKEN, source: 'api' });
+    await syncChanges(deps, NEVER);
+    const refusals = [new LictorError('rate-limited', 'RPC rate limit exceeded')];
+    catalog.refusalOf = () => refusals.pop();
+    state.removeCheck(check.CheckID);
+    state.removeService('b');
+    await syncChanges(deps, NEVER);
+    expect([...catalog.services.keys(), ...catalog.checks.keys()]).toEqual(['a', 'b', check.CheckID]);
+  });
+
+  it('does not remove an ID that the catalog takes for that of another local service', async () => {
+    const { state, catalog, deps } = setUp();
+    const server = new FakeServerRpc(catalog.handlers);
+    for (const name of ['İzmir', 'izmir']) state.putService(normaliseService(serviceOf({ name })).service, NO_TOKEN, 'api');
+    state.removeService('İzmir');
+    await syncChanges({ ...deps, server }, NEVER);
+    expect(new Set(server.calls.map(({ method }) => method))).toEqual(new Set(['Catalog.Register']));
+  });
+
   it('continues with other rows when one is refused', async () => {
     const { state, catalog, deps } = setUp();
     const register = catalog.handlers['Catalog.Register'];

@@ -1,6 +1,7 @@
 import type { Logger, Metrics } from '@lictor/base';
 import {
   type CallOptions,
+  foldName,
   LictorError,
   type RegisterCheck,
   type RegisterRequest,
@@ -72,7 +73,7 @@ export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<
   const blocking = respelled.filter(({ successor }) => successor.refusal !== undefined);
   await inParallel(blocking, ({ former }) => removeService(deps, former.service.ID, former, signal));
   overwriteRespelled(state.checks);
-  // The checks of a service that has changed during this round wait for the next one. Removing them first would make the service healthy.
+  // Checks wait for a service that has changed during this round, or whose removal was refused. Without them it would look healthy.
   const checks = [...state.checks].filter(([, record]) => !record.isInSync && !isServicePending(state, record));
   await inParallel(checks, ([id, record]) => (record.isDeleted ? removeCheck(deps, id, record, signal) : sendCheck(deps, record, signal)));
 }
@@ -81,9 +82,9 @@ export async function syncChanges(deps: SyncDeps, signal: AbortSignal): Promise<
 function overwriteRespelled<R extends Row>(rows: Map<string, R>): { readonly former: R; readonly successor: R }[] {
   const removed = [...rows].filter(([, { isDeleted }]) => isDeleted);
   if (removed.length === 0) return [];
-  const live = new Map([...rows].filter(([, { isDeleted }]) => !isDeleted).map(([id, row]) => [id.toLowerCase(), row]));
+  const live = new Map([...rows].filter(([, { isDeleted }]) => !isDeleted).map(([id, row]) => [foldName(id), row]));
   return removed.flatMap(([id, former]) => {
-    const successor = live.get(id.toLowerCase());
+    const successor = live.get(foldName(id));
     if (successor === undefined) return [];
     successor.isInSync = false;
     rows.delete(id);
@@ -92,7 +93,8 @@ function overwriteRespelled<R extends Row>(rows: Map<string, R>): { readonly for
 }
 
 function isServicePending(state: LocalState, { check }: CheckRecord): boolean {
-  return check.ServiceID !== '' && state.services.get(check.ServiceID)?.isInSync === false;
+  const service = state.services.get(check.ServiceID);
+  return service !== undefined && (!service.isInSync || service.isDeleted);
 }
 
 async function registerNode(deps: SyncDeps, signal: AbortSignal): Promise<void> {

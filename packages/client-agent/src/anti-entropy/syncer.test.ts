@@ -228,6 +228,15 @@ describe('anti-entropy', () => {
     expect(test.catalog.checks.get('c')?.Status).toBe('critical');
   });
 
+  it.each([undefined, new LictorError('unavailable', 'away')])('fills the catalog of new servers within seconds (%#)', async (failure) => {
+    const test = await start(({ catalog }) => (catalog.failure = failure), { server: false, services: [serviceOf({ name: 'web' })] });
+    test.catalog.failure = undefined;
+    test.catalog.services.clear();
+    test.findServers();
+    await test.clock.advance(3000);
+    expect([...test.catalog.services.keys()]).toEqual(['web']);
+  });
+
   it('writes nothing after the agent has left, which would bring its node back', async () => {
     const test = await start(undefined, { checks: [checkOf({ name: 'c', ttl: '1s', status: 'passing' })] });
     await test.agent.lifecycle.leave();

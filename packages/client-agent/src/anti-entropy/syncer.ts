@@ -66,6 +66,10 @@ export class Syncer {
     this.#release();
   }
 
+  serversFound(): void {
+    this.#apply(this.#schedule.serversFound(this.#deps.clock.monotonic()));
+  }
+
   /** Starts a full sync, because the new token may have permissions that the previous one lacked. */
   tokensChanged(): void {
     resetRetries(this.#deps.state);

@@ -95,6 +95,8 @@ export interface TestAgent {
   nextConfig: RuntimeConfig | Error;
   /** Waits until all running work has finished, while the clock stands still. */
   settle(): Promise<void>;
+  /** Tells the agent that a new server has joined. */
+  findServers(): void;
 }
 
 /** A real agent with a catalog in memory and a manual clock. */
@@ -103,6 +105,7 @@ export function createTestAgent(config: Partial<RuntimeConfig> = {}, catalog = n
   const logger = new MemoryLogger('agent');
   const server = new FakeServerRpc(catalog.handlers);
   const initial = createTestConfig(config);
+  const serverListeners = new Set<() => void>();
   const test: TestAgent = {
     clock,
     catalog,
@@ -112,6 +115,7 @@ export function createTestAgent(config: Partial<RuntimeConfig> = {}, catalog = n
     settle: async () => {
       for (let turn = 0; turn < 5; turn++) await clock.advance(0);
     },
+    findServers: () => serverListeners.forEach((listener) => listener()),
     agent: createAgent(initial, {
       server,
       clock,
@@ -119,6 +123,10 @@ export function createTestAgent(config: Partial<RuntimeConfig> = {}, catalog = n
       logger,
       metrics: silentMetrics,
       version: '1.21.0',
+      onServersFound: (listener) => {
+        serverListeners.add(listener);
+        return () => serverListeners.delete(listener);
+      },
       loadConfig: () => {
         if (test.nextConfig instanceof Error) throw test.nextConfig;
         return test.nextConfig;
