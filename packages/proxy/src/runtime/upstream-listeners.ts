@@ -3,7 +3,7 @@ import { DEFAULT_CONNECT_TIMEOUT_MS, isHttpLike } from '@lictor/mesh/internal';
 import { type CheckServiceNode, type MeshEndpoint, type ProxySnapshot, upstreamId, type UpstreamSnapshot } from '@lictor/protocol/internal';
 import { type ChainUpstream, formatAddress, type HttpHandler, upstreamOf } from '@lictor/traffic/internal';
 import { type ConfigDiff, upstreamKey } from '../config/diff.ts';
-import { describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
+import { DEFAULTS, describeUpstream, nameOfUpstream, type UpstreamConfig } from '../config/types.ts';
 import { watch } from '../control-plane/watch.ts';
 import type { Shed } from '../sockets/shed.ts';
 import { pollQuery, type QueryPoll } from '../upstream/query-poll.ts';
@@ -178,7 +178,7 @@ export class UpstreamListeners {
           socketPath: config.socketPath,
           socketMode: config.socketMode,
           destination: config.service,
-          maxConnections: config.maxConnections,
+          maxConnections: () => this.#maxConnections(running),
           holdTimeoutMs: () => running.config.connectTimeoutMs,
           connectTimeoutMs: () => connectTimeoutOf(running.applied?.part, running.config.connectTimeoutMs),
           onNoInstance: () => running.query?.pollNow(),
@@ -187,6 +187,15 @@ export class UpstreamListeners {
       ),
     };
     return running;
+  }
+
+  /**
+   * A registration's `limits.max_connections` counts connections to the instances, and HTTP requests beyond it wait in the cluster's queue.
+   * The application needs further connections to send those requests.
+   */
+  #maxConnections({ config, applied }: RunningUpstream): number {
+    const queuesRequests = this.#context.snapshot?.Registration && isHttpLike(applied?.upstream.protocol ?? 'tcp');
+    return queuesRequests ? Math.max(config.maxConnections, DEFAULTS.maxConnections) : config.maxConnections;
   }
 
   async #listen(running: RunningUpstream, lastError = ''): Promise<void> {

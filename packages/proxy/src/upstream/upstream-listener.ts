@@ -8,7 +8,8 @@ import { relayUpstream, type UpstreamContext } from './relay-upstream.ts';
 
 export interface UpstreamListenerOptions extends ListenerAddress {
   readonly destination: string;
-  readonly maxConnections: number;
+  /** The most connections that the application may have open. */
+  maxConnections(): number;
   /** How long a new connection is held while the listener has no route yet. */
   holdTimeoutMs(): number;
   /** The timeout for all connection attempts together. When undefined, the resolver's `ConnectTimeout` applies to each attempt. */
@@ -80,7 +81,7 @@ export class UpstreamListener {
   }
 
   #onConnection(socket: Socket): void {
-    const { maxConnections } = this.#options;
+    const maxConnections = this.#options.maxConnections();
     const refusal = this.#sockets.size >= maxConnections ? `${maxConnections} connections are open` : this.#context.registry.suspension;
     if (refusal !== undefined) {
       this.#context.logger.error('connection refused', { error: refusal });
