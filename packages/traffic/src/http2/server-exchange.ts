@@ -105,7 +105,7 @@ export class ServerExchange implements StreamHandler, ResponseSink {
 
   head(status: number, headers: HeaderList, hasBody: boolean): void {
     if (this.#isOver || this.#response !== 'awaited') return;
-    const isFinal = Number.isInteger(status) && status >= 200 && status <= 599;
+    const isFinal = Number.isInteger(status) && status >= 200 && status <= 999;
     const fields = isFinal ? encodeFields([':status', String(status)], headers) : undefined;
     if (fields === undefined) return this.#fail(BAD_HEAD);
     this.#response = endsWithHead(this.#method, status) ? 'discarded' : 'open';
@@ -183,6 +183,8 @@ function refusalOf({ method, target, authority }: HttpRequest, isTooLarge: boole
   if (isTooLarge) return { status: 431, reason: 'the headers of the request are too large' };
   if (method === 'CONNECT') return { status: 405, reason: 'CONNECT is not supported' };
   if (!target.startsWith('/') && !(target === '*' && method === 'OPTIONS')) return { status: 400, reason: 'the path must begin with "/"' };
+  // Servers drop a fragment, so it would take a request past the routes and rate limits for its path (RFC 9113, section 8.3.1).
+  if (target.includes('#')) return { status: 400, reason: 'the path must not have a fragment' };
   if (authority.includes('@')) return { status: 400, reason: 'the authority must not name a user' };
   return undefined;
 }

@@ -92,10 +92,19 @@ describe('an HTTP/2 server', () => {
   it.each([
     [405, { ':method': 'CONNECT', ':authority': 'api:80' }],
     [400, { ':scheme': 'other', ':path': 'admin' }],
+    [400, { ':path': '/admin#x' }],
+    [400, { ':path': '/?debug=1#x' }],
   ])('answers %d to %o', async (status, head) => {
     const { port, calls } = await start();
     const [answer] = await once(clientFor(port).request(head).on('error', ignoreError), 'response');
     expect([answer[':status'], calls]).toEqual([status, []]);
+  });
+
+  it('passes on any status of three digits, as HTTP/1 does', async () => {
+    const { port, calls } = await start();
+    const stream = clientFor(port).request();
+    (await itemOf(calls)).response.head(999, [], false);
+    expect((await once(stream, 'response'))[2]).toEqual([':status', '999']);
   });
 
   it('drains by GOAWAY and completes the request in progress, however long it takes', async () => {
