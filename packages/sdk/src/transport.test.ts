@@ -111,6 +111,20 @@ describe('a redirect (undici CVE-2022-31151, CVE-2023-45143, CVE-2024-24758, CVE
   );
 });
 
+describe('closing a client', () => {
+  it('fails a read on a reused connection instead of sending it again', async () => {
+    const server: TestServer = await serve((_request, response) => {
+      if (server.requests.length === 2) void client.close();
+      else response.end('""');
+    });
+    const client = createClient({ address: server.address });
+    open.push(client);
+    await client.status.leader();
+    await expect(client.status.leader()).rejects.toMatchObject({ kind: 'broken' });
+    expect(server.requests).toHaveLength(2);
+  });
+});
+
 describe('a response', () => {
   it('is never decompressed (undici CVE-2026-22036, CVE-2026-12151)', async () => {
     const bomb = gzipSync(Buffer.alloc(8 * 2 ** 20));

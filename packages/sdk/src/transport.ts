@@ -49,17 +49,20 @@ const METHODS: ReadonlySet<string> = new Set<Method>(['GET', 'PUT', 'POST', 'DEL
 export function createTransport(address: Address, tls: TlsConnectOptions, webProxy = true): Transport {
   const proxy = webProxy ? proxyOf(address) : undefined;
   const { agent, open } = connector(address, tls, proxy);
+  let closes = 0;
   return {
     send: async (request) => {
       validate(request);
+      const closesBefore = closes;
       try {
-        const message = await exchange(request, open);
+        const message = await exchange(request, open, () => closes > closesBefore);
         return { status: message.statusCode ?? 0, header: (name) => firstValue(message, name), body: message };
       } catch (error) {
         throw asTransportError(error, request, address, proxy);
       }
     },
     close: () => {
+      closes++;
       agent.destroy();
       return Promise.resolve();
     },
@@ -107,15 +110,15 @@ function connector({ origin, socketPath }: Address, tls: TlsConnectOptions, prox
   };
 }
 
-/** Sends a request. A read is repeated when the agent had just closed its idle connection. */
-async function exchange(request: HttpRequest, open: Open): Promise<IncomingMessage> {
+/** Sends a request. A read is repeated when the agent had just closed its idle connection, but not when this side has closed it. */
+async function exchange(request: HttpRequest, open: Open, isClosed: () => boolean): Promise<IncomingMessage> {
   for (;;) {
     const sent = open(request);
     try {
       return await response(sent, request.body);
     } catch (error) {
       const isStale = sent.reusedSocket && isReset(error) && request.method === 'GET' && !request.signal?.aborted;
-      if (!isStale) throw error;
+      if (!isStale || isClosed()) throw error;
     }
   }
 }
