@@ -14,6 +14,8 @@ const RESTORABLE_DAYS = 7;
 const THROTTLED = 'ThrottlingException';
 /** After these errors the same call will succeed later. */
 const NOT_YET: ReadonlySet<string | undefined> = new Set([THROTTLED, 'RequestInProgressException', 'ConcurrentModificationException']);
+/** With these errors AWS refuses keys that have expired or were deleted. */
+const STALE_KEYS: ReadonlySet<string | undefined> = new Set(['ExpiredTokenException', 'UnrecognizedClientException']);
 
 type Signal = AbortSignal | undefined;
 type Send<Output> = (options: { readonly abortSignal?: AbortSignal }) => Promise<Output>;
@@ -21,22 +23,26 @@ type Send<Output> = (options: { readonly abortSignal?: AbortSignal }) => Promise
 /** The calls of AWS Private CA. Each waits until AWS has done its work, and its errors name the IAM action and the CA. */
 export class PcaClient {
   readonly #sdk: typeof Sdk;
-  readonly #client: ACMPCAClient;
   readonly #clock: Clock;
+  readonly #connect: () => Promise<ACMPCAClient>;
+  #client: ACMPCAClient;
 
-  private constructor(sdk: typeof Sdk, client: ACMPCAClient, clock: Clock) {
+  private constructor(sdk: typeof Sdk, client: ACMPCAClient, connect: () => Promise<ACMPCAClient>, clock: Clock) {
     this.#sdk = sdk;
     this.#client = client;
+    this.#connect = connect;
     this.#clock = clock;
   }
 
   /** @param region default: that of the environment or the profile */
   static async open(region: string | undefined, clock: Clock): Promise<PcaClient> {
-    const { credentials, region: found } = await findAwsIdentity({ region }, 'ExistingARN');
     const sdk = await import('../aws/sdk.ts');
-    // The SDK does not repeat calls, because its pauses would ignore the clock and the signal, and the server repeats what has failed.
-    const client = new sdk.ACMPCAClient({ region: found, credentials, requestHandler: createRequestHandler(), maxAttempts: 1 });
-    return new PcaClient(sdk, client, clock);
+    const connect = async (): Promise<ACMPCAClient> => {
+      const { credentials, region: found } = await findAwsIdentity({ region }, 'ExistingARN');
+      // The SDK does not repeat calls, because its pauses would ignore the clock and the signal, and the server repeats what has failed.
+      return new sdk.ACMPCAClient({ region: found, credentials, requestHandler: createRequestHandler(), maxAttempts: 1 });
+    };
+    return new PcaClient(sdk, await connect(), connect, clock);
   }
 
   /** Returns the ARN of a CA that is still being created. */
@@ -81,9 +87,11 @@ export class PcaClient {
   /** Returns the certificate (PEM). @throws PkiError rate-limited, so that the caller waits instead of adding to AWS's load */
   async issue(arn: string, request: Omit<IssueCertificateRequest, 'CertificateAuthorityArn'>, signal: Signal): Promise<string> {
     const command = new this.#sdk.IssueCertificateCommand({ ...request, CertificateAuthorityArn: arn });
-    const { CertificateArn } = await this.#client.send(command, optionsOf(signal)).catch((error: unknown) => {
+    const { CertificateArn } = await this.#client.send(command, optionsOf(signal)).catch(async (error: unknown) => {
       const { message } = failure('IssueCertificate', arn, error);
       const code = awsCodeOf(error);
+      // The SDK never reads keys from a file again, although a leader outlives them.
+      if (STALE_KEYS.has(code)) this.#client = await this.#connect();
       // A CA may issue any number of certificates, so the limit that this call exceeds is one of rate.
       throw code === THROTTLED || code === 'LimitExceededException' ? new PkiError('rate-limited', message) : new Error(message);
     });

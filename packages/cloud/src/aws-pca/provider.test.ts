@@ -1,4 +1,7 @@
 import { X509Certificate } from 'node:crypto';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { type Clock, seededRandom } from '@lictor/base';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
 import {
@@ -13,7 +16,7 @@ import {
 } from '@lictor/pki/internal';
 import { caProviderContract, hasOpenssl, openssl, TEST_CLUSTER_ID } from '@lictor/pki/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { stubAwsEnvironment } from '../testing/aws.ts';
+import { stubAwsEnvironment, TEST_KEYS } from '../testing/aws.ts';
 import { PrivateCaService } from '../testing/private-ca.ts';
 import { createAwsPcaProvider } from './provider.ts';
 
@@ -179,6 +182,32 @@ describe.runIf(hasOpenssl)('AWS Private CA', () => {
     await provider.generateRoot();
     await provider.cleanup();
     expect(statuses()).toEqual(['ACTIVE']);
+  });
+
+  it("does not delete the operator's CA after ExistingARN is removed", async () => {
+    const other = createAwsPcaProvider({ clock, random, logger });
+    await other.configure({ clusterId: 'another', datacenter: 'dc1', config: {}, state: null });
+    const root = await other.generateRoot();
+    const state = (await configured({ ExistingARN: other.state()?.['CA_ARN'] })).state();
+    const provider = await configured({ DeleteOnExit: true }, state);
+    expect(await provider.generateRoot()).toBe(root);
+    await provider.cleanup();
+    expect(statuses()).toEqual(['ACTIVE']);
+  });
+
+  it('reads its credentials file again when AWS refuses the keys', async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'lictor-pca-'));
+    const file = join(folder.path, 'credentials');
+    const writeKeys = (id: string): void =>
+      writeFileSync(file, `[default]\naws_access_key_id = ${id}\naws_secret_access_key = ${TEST_KEYS.secretAccessKey.reveal()}\n`);
+    stubAwsEnvironment({ ...(await aws.start()), AWS_ACCESS_KEY_ID: undefined, AWS_SHARED_CREDENTIALS_FILE: file });
+    writeKeys('OLD');
+    const { provider } = await active();
+    writeKeys('NEW');
+    aws.faults.set('IssueCertificate', ['ExpiredTokenException']);
+    await expect(sign(provider)).rejects.toThrow('ExpiredTokenException');
+    await sign(provider);
+    expect(aws.calls.at(-1)?.signer).toBe('NEW eu-west-1 acm-pca');
   });
 
   it('deletes the CA of a rotation that was refused, and creates another for the next attempt', async () => {

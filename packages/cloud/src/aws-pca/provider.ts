@@ -31,6 +31,7 @@ interface Configured {
   readonly config: AwsPcaConfig;
   readonly client: PcaClient;
   readonly arn: string;
+  readonly clusterId: string;
 }
 
 interface Root {
@@ -83,7 +84,7 @@ class AwsPcaProvider implements CaProvider {
       this.#isUnused = true;
       logger.info('created a private CA in AWS', { arn });
     }
-    this.#configured = { config, client, arn };
+    this.#configured = { config, client, arn, clusterId: options.clusterId };
   }
 
   state(): CaProviderState {
@@ -131,10 +132,11 @@ class AwsPcaProvider implements CaProvider {
 
   /** Deletes the CA with `DeleteOnExit`, and one that was created for a rotation that did not happen. The operator's own CA always stays. */
   async cleanup(signal?: AbortSignal): Promise<void> {
-    const { arn, client, config } = this.#must();
+    const { arn, client, config, clusterId } = this.#must();
     const { logger } = this.#deps;
+    const root = this.#root;
     this.#root = undefined;
-    if (config.existingArn !== '') return;
+    if (config.existingArn !== '' || (root !== undefined && !wasCreatedFor(clusterId, root))) return;
     if (!config.deletesOnExit && !this.#isUnused)
       return logger.warn('a private CA is no longer used, and AWS bills it until it is deleted', { arn });
     await client.delete(arn, signal);
@@ -173,6 +175,14 @@ class AwsPcaProvider implements CaProvider {
 function rootOf(pem: string): Root {
   const { notAfterMs, spki } = parseCertificate(pem);
   return { pem, notAfterMs, isRsa: createPublicKey({ key: spki, format: 'der', type: 'spki' }).asymmetricKeyType === 'rsa' };
+}
+
+/**
+ * Whether a root has the name that Lictor and Consul give to the CAs that they create. The state cannot tell, because it also keeps the
+ * operator's CA after `ExistingARN` is removed.
+ */
+function wasCreatedFor(clusterId: string, { pem }: Root): boolean {
+  return parseCertificate(pem).subject.includes(`.aws.ca.${clusterId.slice(0, 8)}.consul`);
 }
 
 function notInitialized(): PkiError {
