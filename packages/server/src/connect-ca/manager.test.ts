@@ -26,7 +26,7 @@ describe('the first initialisation of the CA', () => {
       IntermediateCerts: null,
       PrivateKeyType: 'ec',
       PrivateKeyBits: 256,
-      NotBefore: '2026-01-01T00:00:00Z',
+      NotBefore: '2025-12-31T23:59:00Z',
     });
     expect(parseCertificate(mesh.harness.activeRoot().RootCert).uris).toEqual([`spiffe://${config?.ClusterID}.consul`]);
   });

@@ -37,7 +37,7 @@ describe('the built-in provider', () => {
     const { provider, clock } = await configured();
     const root = parseCertificate(await provider.generateRoot());
     expect(root.serialHex).toBe('07');
-    expect(root.notBeforeMs).toBe(clock.now());
+    expect(root.notBeforeMs).toBe(clock.now() - 60_000);
     expect(root.notAfterMs).toBe(clock.now() + 3650 * DAY_MS);
   });
 

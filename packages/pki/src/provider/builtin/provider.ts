@@ -107,7 +107,9 @@ export class BuiltinCaProvider implements CaProvider {
         serial,
         commonName: caCommonName(BUILTIN_PROVIDER, clusterId, this.#dependencies.random),
         clusterId,
-        notBeforeMs: nowMs,
+        // OpenSSL does not fall back to the cross-signed chain when a root is not valid yet. The share keeps a short-lived root from being
+        // due for renewal at once.
+        notBeforeMs: nowMs - Math.min(BACKDATE_MS, config.rootCertTtlMs / 100),
         notAfterMs: nowMs + config.rootCertTtlMs,
       });
     }

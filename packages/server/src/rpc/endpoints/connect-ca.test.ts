@@ -42,7 +42,7 @@ describe('ConnectCA.Roots', () => {
         .flat()
         .toSorted(),
     );
-    expect(root).toMatchObject({ IntermediateCerts: null, Active: true, NotBefore: '2026-01-01T00:00:00Z' });
+    expect(root).toMatchObject({ IntermediateCerts: null, Active: true, NotBefore: '2025-12-31T23:59:00Z' });
     expect(root?.ID).toMatch(/^([0-9a-f]{2}:){19}[0-9a-f]{2}$/);
     expect(root?.SigningKeyID).toMatch(/^([0-9a-f]{2}:){31}[0-9a-f]{2}$/);
   });
