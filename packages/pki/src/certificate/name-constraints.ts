@@ -2,6 +2,7 @@ import { contextConstructedTag, contextTag, DerReader, enterSingle, malformed, O
 import type { ParsedCertificate } from './parse.ts';
 
 const PERMITTED = contextConstructedTag(0);
+const EXCLUDED = contextConstructedTag(1);
 const DNS_NAME = contextTag(2);
 const URI = contextTag(6);
 const MAX_DOMAINS = 128;
@@ -12,20 +13,27 @@ const MAX_DOMAINS = 128;
  * @throws PkiError invalid-der
  */
 export function permittedDomainsOf(ca: ParsedCertificate): readonly string[] | undefined {
-  return permittedNamesOf(ca, DNS_NAME);
+  return subtreesOf(ca, PERMITTED, DNS_NAME);
 }
 
-/** The same for the hosts of URIs. @throws PkiError invalid-der */
-export function permittedUriDomainsOf(ca: ParsedCertificate): readonly string[] | undefined {
-  return permittedNamesOf(ca, URI);
+/**
+ * Whether certificates of a CA may contain URIs with this host. Unlike for DNS names, a constraint matches only the host itself, or with a
+ * leading dot only its subdomains (RFC 5280 section 4.2.1.10).
+ * @throws PkiError invalid-der
+ */
+export function permitsUriHost(ca: ParsedCertificate, host: string): boolean {
+  const matches = (domain: string): boolean =>
+    domain.startsWith('.') ? host.endsWith(domain.toLowerCase()) : host === domain.toLowerCase();
+  return subtreesOf(ca, PERMITTED, URI)?.some(matches) !== false && subtreesOf(ca, EXCLUDED, URI)?.some(matches) !== true;
 }
 
-function permittedNamesOf(ca: ParsedCertificate, nameTag: number): readonly string[] | undefined {
+function subtreesOf(ca: ParsedCertificate, listTag: number, nameTag: number): readonly string[] | undefined {
   const extension = ca.extensions.raw.get(Oid.nameConstraints);
   if (extension === undefined) return undefined;
-  const permitted = enterSingle(extension.value).readOptional(PERMITTED);
-  if (permitted === undefined) return undefined;
-  const reader = new DerReader(permitted.content);
+  const lists = enterSingle(extension.value);
+  const list = [lists.readOptional(PERMITTED), lists.readOptional(EXCLUDED)].find((each) => each?.tag === listTag);
+  if (list === undefined) return undefined;
+  const reader = new DerReader(list.content);
   const domains: string[] = [];
   for (let count = 0; !reader.isAtEnd; count++) {
     if (count === MAX_DOMAINS) throw malformed('too many name constraints');

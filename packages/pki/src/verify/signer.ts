@@ -1,4 +1,4 @@
-import { permitsDnsName, permittedUriDomainsOf } from '../certificate/name-constraints.ts';
+import { permitsUriHost } from '../certificate/name-constraints.ts';
 import { parseCertificate } from '../certificate/parse.ts';
 import { encodePem } from '../pem/pem.ts';
 import { findPemSections } from '../tls/pem-sections.ts';
@@ -25,7 +25,7 @@ export function findSignerFault(pem: string, trustDomain: string): string | unde
   // TLS libraries apply the extended key usage of a CA to its leaves, and every proxy is both a server and a client.
   const missing = ['serverAuth', 'clientAuth'].find((usage) => extKeyUsage?.includes(usage) === false);
   if (missing !== undefined) return `certificate lacks the extended key usage ${missing}`;
-  if (!permitsDnsName(permittedUriDomainsOf(parsed) ?? [trustDomain], trustDomain)) return `name constraints do not permit ${trustDomain}`;
+  if (!permitsUriHost(parsed, trustDomain)) return `name constraints do not permit ${trustDomain}`;
   for (const [oid, { critical }] of extensions.raw) {
     if (critical && !STANDARD_ARCS.some((arc) => oid.startsWith(arc))) return `critical extension ${oid} is not understood`;
   }
