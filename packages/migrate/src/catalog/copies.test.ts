@@ -124,3 +124,10 @@ it('takes IDs that differ only in case for the same service or check, as both ca
     Checks: [{ Status: 'critical', ServiceID: 'web' }],
   });
 });
+
+it("keeps false and 0 in the arguments of an instance's Envoy extension", () => {
+  const EnvoyExtensions = [{ Name: 'builtin/property-override', Arguments: { Patches: [{ Value: false }, { Value: 0 }] } }];
+  const service = { ID: 'web', Service: 'web', Proxy: { Upstreams: [], EnvoyExtensions } };
+  const [, request] = findRequests({ ...node('a', 'passing'), Services: [service] }, undefined, new Map());
+  expect(request?.body).toHaveProperty('Service.Proxy.EnvoyExtensions', EnvoyExtensions);
+});

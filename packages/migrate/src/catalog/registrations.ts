@@ -9,7 +9,7 @@ import type { CatalogCheck, CatalogNode, CatalogService } from './nodes.ts';
 /** Servers assign the tagged addresses with this prefix, such as virtual IPs. */
 const RESERVED_TAG_PREFIX = 'consul-';
 /** The content of these fields is the user's, and stays as it is. */
-const USER_MAPS: ReadonlySet<string> = new Set(['Meta', 'Config']);
+const USER_MAPS: ReadonlySet<string> = new Set(['Meta', 'Config', 'Arguments']);
 
 export type Request =
   | { readonly action: 'register'; readonly part: string; readonly digest: string; readonly body: object }
