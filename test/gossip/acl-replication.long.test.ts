@@ -65,6 +65,8 @@ describe('ACLs in a primary datacenter, one that replicates tokens, and one that
   it('begin to replicate when the agent gets its token', async () => {
     const status = () => replicating.json<{ ReplicatedTokenIndex: number; LastErrorMessage: string }>('/v1/acl/replication');
     await until(async () => (await status()).LastErrorMessage.includes('no replication token'), 'the status names the cause');
+    const report = await replicating.fetch('/v1/agent/lictor/doctor', { headers });
+    expect(await report.text()).toMatch(/The replication of ACLs from [^"]*no replication token/);
     expect((await replicating.fetch('/v1/agent/token/replication', put({ Token: MANAGEMENT }))).status).toBe(200);
     await until(async () => (await status()).ReplicatedTokenIndex > 0, 'replication has begun');
     await replicating.json('/v1/acl/policy', put({ Name: 'reader', Rules: 'operator = "read"\nagent_prefix "" { policy = "read" }' }));

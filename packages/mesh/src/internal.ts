@@ -38,7 +38,7 @@ export { DEFAULT_CONNECT_TIMEOUT_MS, wantsGateway } from './discovery-chain/targ
 export { diagnose } from './doctor/diagnose.ts';
 export { CheckRun, countOf, listOf, shellWord } from './doctor/check-run.ts';
 export { isVoter } from './doctor/checks/quorum.ts';
-export { type Fact, factOf, type Facts, memberFactOf, readAuthorities } from './doctor/facts.ts';
+export { type Fact, factOf, type Facts, memberFactOf, readAuthorities, type ReplicationFact } from './doctor/facts.ts';
 export { KUBERNETES_PROBLEMS, KUBERNETES_RECORDS, withKubernetesRemedies } from './doctor/kubernetes.ts';
 export { apiGatewayConfig, READABLE_BY_GATEWAY } from './edge/api-gateway.ts';
 export { chainBehind } from './edge/compose.ts';

@@ -43,6 +43,7 @@ const WELL: Facts = {
   deniedUpstreams: NONE,
   unusedEntries: NONE,
   invalidRows: NONE,
+  replications: { value: [] },
   schedule: { value: { last: null, failures: 0, error: '' } },
 };
 
@@ -57,6 +58,14 @@ describe('diagnose', () => {
   it('finds a root that proxies do not accept', () => {
     const value = { root: { notBeforeMs: 0, notAfterMs: 2 * WELL.nowMs + 1e12 }, intermediate: undefined, rootFault: 'its key is weak' };
     expect(findingsOf('certificates', { authorities: { value } })).toEqual(['critical cluster']);
+  });
+
+  it('names what replication has refused, until a round succeeds', () => {
+    const status = { subject: 'config entries', Enabled: true, Running: true, SourceDatacenter: 'dc0', ReplicatedIndex: 1 } as const;
+    const failed = { ...status, LastError: '2026-01-01T00:00:01Z', LastErrorMessage: 'service-router/web was refused' };
+    const findings = (LastSuccess: string) => checkOf('sync', { replications: { value: [{ ...failed, LastSuccess }] } })?.Findings;
+    expect(findings('0001-01-01T00:00:00Z')).toMatchObject([{ Problem: expect.stringMatching(/from dc0 .* service-router\/web/) }]);
+    expect(findings('2026-01-01T00:00:02Z')).toEqual([]);
   });
 
   it('finds the refused writes of another agent', () => {

@@ -4,6 +4,7 @@ import type {
   AutopilotServer,
   CaRoots,
   CertificateLife,
+  ConfigReplicationStatus,
   DeniedUpstream,
   Excerpt,
   InvalidRow,
@@ -37,6 +38,11 @@ export interface Authorities {
   readonly rootFault: string | undefined;
 }
 
+/** How the leader copies one kind of data from the primary datacenter. */
+export interface ReplicationFact extends ConfigReplicationStatus {
+  readonly subject: 'ACLs' | 'config entries';
+}
+
 /** All that the checks look at. */
 export interface Facts {
   readonly datacenter: string;
@@ -54,6 +60,7 @@ export interface Facts {
   readonly deniedUpstreams: Fact<Excerpt<DeniedUpstream>>;
   readonly unusedEntries: Fact<Excerpt<UnusedEntry>>;
   readonly invalidRows: Fact<Excerpt<InvalidRow>>;
+  readonly replications: Fact<readonly ReplicationFact[]>;
   readonly schedule: Fact<ScheduleStatus>;
 }
 

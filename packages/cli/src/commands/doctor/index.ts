@@ -135,6 +135,7 @@ async function diagnoseOlderAgent(client: LictorClient): Promise<DoctorReport> {
     deniedUpstreams: UNAVAILABLE,
     unusedEntries: UNAVAILABLE,
     invalidRows: UNAVAILABLE,
+    replications: UNAVAILABLE,
     schedule: UNAVAILABLE,
   });
 }

@@ -126,6 +126,16 @@ export function checkSync(facts: Facts, checkRun: CheckRun): string {
     );
   }
   findRefusedWrites(facts, checkRun);
+  findFailedReplications(facts, checkRun);
   if (!hasLeader) checkRun.leaveUnchecked('no agent can sync without a leader');
   return `the last sync of ${countOf(answers.length, 'agent')} has succeeded`;
+}
+
+function findFailedReplications(facts: Facts, checkRun: CheckRun): void {
+  for (const { subject, SourceDatacenter, LastSuccess, LastError, LastErrorMessage } of checkRun.read(facts.replications) ?? []) {
+    if (Date.parse(LastError) <= Date.parse(LastSuccess)) continue;
+    const problem = `The replication of ${subject} from ${SourceDatacenter} is incomplete: ${LastErrorMessage}`;
+    const remedy = `Correct what the error names. Otherwise check the servers' replication token, and that they reach ${SourceDatacenter}.`;
+    checkRun.add('warning', 'cluster', problem, remedy);
+  }
 }

@@ -11,6 +11,7 @@ import {
   isVoter,
   memberFactOf,
   readAuthorities,
+  type ReplicationFact,
   requireAccess,
   requireAccessBelow,
 } from '@lictor/mesh/internal';
@@ -79,6 +80,7 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     requireAccessBelow(await permissions, 'node', '', 'read');
     return filterRefusals(await deps.surveyAgents(), await permissions);
   };
+  const replications = factOf(readReplications(reads, request.config.aclEnabled));
   const [servers, members, survey, authorities, stoppedProxies, deniedUpstreams, unusedEntries, invalidRows, schedule] = await Promise.all([
     factOf(reads.read('Operator.AutopilotState', {}).then(({ Servers }) => Object.values(Servers))),
     factOf(readMembers()),
@@ -105,8 +107,19 @@ async function gatherFacts(reads: ServerReads, permissions: Promise<Authorizer>,
     deniedUpstreams,
     unusedEntries,
     invalidRows,
+    replications: await replications,
     schedule,
   };
+}
+
+/** Only the leader replicates, and the lack of one is a finding of its own. */
+async function readReplications(reads: ServerReads, hasAcls: boolean): Promise<readonly ReplicationFact[]> {
+  if (!reads.hasLeader) return [];
+  const [entries, acls] = await Promise.all([
+    reads.read('ConfigEntry.ReplicationStatus', {}),
+    hasAcls ? reads.read('ACL.ReplicationStatus', {}) : undefined,
+  ]);
+  return [{ ...entries, subject: 'config entries' }, ...(acls === undefined ? [] : [{ ...acls, subject: 'ACLs' as const }])];
 }
 
 /** Gathers the facts of the check for production. The settings of agents need agent:read, as they do at /v1/agent/self. */
