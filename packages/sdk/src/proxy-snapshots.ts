@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream';
+import { linesOf } from '@lictor/base/system';
 import {
   applyChange,
   type ProxySnapshot,
@@ -51,18 +51,6 @@ async function* streamLines(http: HttpClient, request: ProxySnapshotRequest, opt
     silence.cancel();
     body.destroy();
   }
-}
-
-/** Splits a stream at line feeds only. Node's `readline` also splits at U+2028 and U+2029, which JSON allows inside a string. */
-async function* linesOf(body: Readable): AsyncGenerator<string> {
-  let unfinished = '';
-  for await (const chunk of body.setEncoding('utf8') as AsyncIterable<string>) {
-    const lines = chunk.split('\n');
-    lines[0] = unfinished + lines[0];
-    unfinished = lines.pop() ?? '';
-    yield* lines;
-  }
-  if (unfinished !== '') yield unfinished;
 }
 
 /** Parses one line of the stream. The error of `JSON.parse` is dropped, because it quotes the line, which can contain a private key. */

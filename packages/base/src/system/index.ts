@@ -9,6 +9,7 @@ export { freePort, isPortFree } from './free-ports.ts';
 export { keepProcessAlive } from './keep-alive.ts';
 export { killGroup } from './kill-group.ts';
 export { loadDropPageCache, loadMallocTrim } from './libc.ts';
+export { linesOf } from './lines.ts';
 export { malformedAnswerText, readAnswer, refusedAnswerBytes } from './http-answer.ts';
 export type { DatagramPeer, DatagramSocket } from './network/datagram-socket.ts';
 export { type DatagramOptions, openDatagrams, openReplySocket } from './network/datagrams.ts';

@@ -32,13 +32,13 @@ describe('debug -since', () => {
   it("adds the recent lines of the agent's log files, without secrets", async () => {
     const [old, text, json] = [hoursAgo(3), hoursAgo(1.5), hoursAgo(1)];
     writeFileSync(join(cwd, 'agent-1700000000000000000.log'), `${old} [INFO]  too old\n${text} [WARN]  with ${TOKEN}\nno log line\n`);
-    writeFileSync(join(cwd, 'agent.log'), `{"@level":"info","@timestamp":"${json}"}\n`);
+    writeFileSync(join(cwd, 'agent.log'), `{"@message":"a\u2028b","@timestamp":"${json}"}\n`);
     writeFileSync(join(cwd, 'other.log'), `${text} [INFO]  of another program\n`);
     const agent = await startLiveAgent(`-log-file=${join(cwd, 'agent.log')}`);
     onTestFinished(async () => void (await agent.stop()));
     const { exitCode, stdout, log } = await debugSince(agent.address, (lines) => lines.includes(json));
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining("Duration: '10s'")]);
-    expect(log.split('\n').slice(0, 2)).toEqual([`${text} [WARN]  with <hidden>`, `{"@level":"info","@timestamp":"${json}"}`]);
+    expect(log.split('\n').slice(0, 2)).toEqual([`${text} [WARN]  with <hidden>`, `{"@message":"a\u2028b","@timestamp":"${json}"}`]);
   });
 
   it('asks the journal when the agent has no log file', async () => {

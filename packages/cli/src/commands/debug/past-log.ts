@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { isObject } from '@lictor/base';
+import { linesOf } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { withDeadline } from '../../framework/deadline.ts';
 import type { Io } from '../../framework/io.ts';
@@ -11,7 +11,7 @@ import { ANSWER_TIMEOUT_MS } from './capture.ts';
 /** The units of systemd under which an agent usually runs. */
 const UNITS = ['lictor', 'consul'];
 /** The time of a log line, in text or in JSON. */
-const LINE_TIME = /^(?:\{.*?"@timestamp":")?(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d))(?:"| \[[A-Z]+\] )/;
+const LINE_TIME = /^(?:\{.*?"@timestamp":")?(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d))(?:"| \[[A-Z]+\] )/s;
 const BATCH_LENGTH = 64 * 1024;
 
 /**
@@ -46,8 +46,7 @@ export async function* readPastLog(
 async function* readLogFiles(logFile: string, sinceMs: number): AsyncGenerator<string> {
   const { LogFileNames } = await import('@lictor/client-agent/internal');
   for (const path of await new LogFileNames(logFile).listWrittenSince(sinceMs)) {
-    for await (const line of createInterface({ input: createReadStream(path) }))
-      if (Date.parse(LINE_TIME.exec(line)?.[1] ?? '') >= sinceMs) yield line;
+    for await (const line of linesOf(createReadStream(path))) if (Date.parse(LINE_TIME.exec(line)?.[1] ?? '') >= sinceMs) yield line;
   }
 }
 
@@ -66,7 +65,7 @@ async function* readJournal(sinceMs: number, { env }: Pick<Io, 'env'>): AsyncGen
   });
   const exitCode = new Promise<number | null>((resolve) => child.once('close', resolve));
   try {
-    yield* createInterface({ input: child.stdout });
+    yield* linesOf(child.stdout);
     if ((await exitCode) !== 0) throw new Error(`journalctl has ended with status ${await exitCode}`);
   } finally {
     child.kill();

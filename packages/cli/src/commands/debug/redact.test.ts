@@ -12,3 +12,7 @@ it.each([
 ])('a debug bundle shows %j as %j', (text, shown) => {
   expect(redact(text, '')).toBe(shown);
 });
+
+it("hides a script's output up to the end of the log line", () => {
+  expect(redact('ran: output=a\u2028b\nnext\n', '')).toBe('ran: output=<hidden>\nnext\n');
+});

@@ -6,7 +6,7 @@ const SECRET_NAME = /(?:token|secret(?:id)?|password|(?:private|api)[_-]?key)$/i
 const SECRET_PATTERNS = [
   // The output of a check or watch script is hidden whole, because it can contain anything, such as the KV values that the script was
   // given.
-  /( (?:output|handler)=).*/g,
+  /( (?:output|handler)=)[^\n]*/g,
   /(:\/\/)(?![\w.-]+(?::\d+)?[?#])[^\s/"]+(?=@)/g,
   /((?:token|secret(?:id)?|password|api[_-]?key)=)(?:"[^"]*"|[^\s&"]+)/gi,
   /((?<!END [A-Z ]{0,20})PRIVATE KEY-----)[^-]+/g,
