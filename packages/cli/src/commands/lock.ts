@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import { posix } from 'node:path';
 import { doneWithin } from '@lictor/base';
 import { systemClock } from '@lictor/base/system';
@@ -114,11 +115,20 @@ async function runWhileHeld(
   logStep('Starting handler');
   const options: ChildOptions = { shell: flags.shell, env: { CONSUL_LOCK_HELD: 'true' }, passStdin: flags['pass-stdin'] };
   if (options.passStdin) logStep('Stdin passed to handler process');
-  let child: RunningChild;
+  let child: RunningChild | undefined;
+  let forwarded: { readonly status: number; readonly processes: ProcessTree } | undefined;
+  // This listener precedes the one that forwards the signal, which may end the shell and leave its command running.
+  const forget = io.onSignal(
+    (signal) => {
+      forwarded = child && { status: 128 + constants.signals[signal], processes: new ProcessTree(child.pid) };
+    },
+    ['SIGHUP', 'SIGQUIT', 'SIGUSR2'],
+  );
   try {
     child = await startChild(program, io, options);
     stopHandlingHangups();
   } catch (error) {
+    forget();
     printError(io, `Error starting handler: ${describeError(error)}`);
     logStep('Child terminated, releasing lock');
     return true;
@@ -128,8 +138,9 @@ async function runWhileHeld(
     return failure !== undefined;
   });
   const stop = AbortSignal.any([stopped, lost]);
-  const outcome = await Promise.race([reported, processesAt(stop, child)]);
+  const outcome = await Promise.race([reported, processesAt(stop, child)]).finally(forget);
   if (typeof outcome === 'boolean') {
+    if (forwarded?.status === (await child.status)) await killChild(child, forwarded.processes, logStep);
     logStep('Child terminated, releasing lock');
     return outcome;
   }
