@@ -1,4 +1,5 @@
 import { InputError, parseInputJson, schema } from '@lictor/protocol/internal';
+import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
 import { loadTextArgument, type TextInput } from '../../framework/data-source.ts';
 import { decodeInput } from '../../framework/decode-input.ts';
@@ -39,14 +40,22 @@ Usage: {program} kv import [options] DATA
   run: async ({ flags, args, io, client }) => {
     // All entries are read before the first one is written, so that an error near the end leaves no partial import.
     const entries = readEntries(await dataFromArgs(args, io), io);
-    const { kv } = client();
+    const connected = client();
     for (const entry of entries) {
       const key = joinKey(flags.prefix, entry.key);
-      await withErrorPrefix(`Error! Failed writing data for key ${key}`, () => kv.put(key, entry.value, { flags: entry.flags }));
+      await withErrorPrefix(`Error! Failed writing data for key ${key}`, () => write(connected, { ...entry, key }));
       print(io, `Imported: ${key}`);
     }
   },
 });
+
+/** An export can have keys that begin with a slash, because transactions can write them. */
+async function write({ kv, txn }: LictorClient, { key, value, flags }: ImportEntry): Promise<void> {
+  if (key.startsWith('/')) {
+    const { committed, Errors } = await txn.apply([{ KV: { Verb: 'set', Key: key, Value: value, Flags: flags } }]);
+    if (!committed) throw new Error(Errors?.[0]?.What);
+  } else await kv.put(key, value, { flags });
+}
 
 async function dataFromArgs(args: readonly string[], io: Io): Promise<TextInput> {
   const [argument] = args;
@@ -69,6 +78,6 @@ function readEntries({ text, name }: TextInput, io: Io): readonly ImportEntry[] 
 
 /** Joins prefix and key without changing the key: a cleaned `a//b` would overwrite `a/b`. */
 function joinKey(prefix: string, key: string): string {
-  const folder = prefix.replace(/\/+$/, '');
+  const folder = prefix.replaceAll(/^\/+|\/+$/g, '');
   return folder === '' || key === '' ? folder + key : `${folder}/${key}`;
 }
