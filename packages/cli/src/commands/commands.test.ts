@@ -347,10 +347,10 @@ describe('watch', () => {
 
 describe('monitor', () => {
   it('prints lines until the agent closes the stream', async () => {
-    const answers = { 'GET /v1/agent/monitor': { text: 'one\ntwo\n' } };
+    const answers = { 'GET /v1/agent/monitor': { text: 'one\ntw\u2028o\n' } };
     expect(await against(answers, 'monitor -log-level=debug')).toMatchObject({
       exitCode: 1,
-      stdout: 'one\ntwo\n\nThe agent ended the stream of its log. It has probably stopped.\n',
+      stdout: 'one\ntw\u2028o\n\nThe agent ended the stream of its log. It has probably stopped.\n',
     });
     expect(agent.requests).toEqual(['GET /v1/agent/monitor?loglevel=debug']);
   });

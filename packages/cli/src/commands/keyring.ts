@@ -39,6 +39,7 @@ Usage: {program} keyring [options]
     ),
     'local-only': booleanFlag('Show only the LAN pool of this datacenter. Requires -list.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, help, client }) => {
     const asked = ACTIONS.filter((name) => flags[name] !== false && flags[name] !== '');
     const [action] = asked;

@@ -127,6 +127,20 @@ describe('lock', () => {
     expect((await running).stdout).toBe('got TERM\n');
   });
 
+  it.runIf(process.platform === 'linux')('ends a program whose shell has died of a forwarded signal', async () => {
+    const listeners = new Set<(signal: NodeJS.Signals) => void>();
+    const onSignal: RunOptions['onSignal'] = (listener) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    };
+    writeFileSync(join(folder, 'left.sh'), 'trap "rm left; exit" TERM; touch left; while [ -e left ]; do sleep 0.05; done');
+    const running = lictor(['lock', 'jobs/left', 'exec >/dev/null 2>&1; sh left.sh; true'], { onSignal });
+    await until(async () => exists('left'));
+    for (const listener of listeners) listener('SIGHUP');
+    await running;
+    expect(exists('left')).toBe(false);
+  });
+
   it('neither stops nor ends its program at a hangup under nohup', async () => {
     const onSignal: RunOptions['onSignal'] = (listener, signals) => {
       if (signals?.includes('SIGHUP')) listener('SIGHUP');
@@ -282,4 +296,46 @@ describe('an agent with the commands', () => {
     for (let port = 1; !isDone && port < 1000; port++) await lictor(`services register -name=noise -port=${port}`);
     expect((await watching).exitCode).toBe(0);
   });
+});
+
+describe('stray arguments', () => {
+  it.each([
+    ['operator autopilot set-config -cleanup-dead-servers false', 'write -cleanup-dead-servers=false'],
+    ['operator autopilot set-config -cleanup-dead-servers true -min-quorum=3', '-min-quorum would be ignored'],
+    ['config delete -kind service-defaults -name web now --datacenter dc2', '-datacenter would be ignored'],
+  ])('fail "%s"', async (line, text) => {
+    expect(await lictor(line)).toEqual({ exitCode: 1, stdout: '', stderr: expect.stringContaining(text) });
+  });
+
+  it('do not join the LAN pool instead of the WAN pool', async () => {
+    expect(await lictor(`join ${agent.address} -wan`)).toMatchObject({ exitCode: 1, stderr: 'Flags must come before the addresses.\n' });
+  });
+
+  it('do not put the node into maintenance instead of a service', async () => {
+    await lictor('services register -name=stray -id=stray-1');
+    expect(await lictor('maint -enable stray')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('-service=stray-1') });
+    expect((await lictor('maint')).stdout).toBe('');
+    await lictor('services deregister -id=stray-1');
+  });
+
+  it.each(['members -detailed true', 'maint -disable test'])('only cause a warning in "%s"', async (line) => {
+    expect(await lictor(line)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('arguments are ignored') });
+  });
+});
+
+it('imports a key that begins with a slash, and ignores a slash before the prefix', async () => {
+  const entries = ['/slash', 'after-slash'].map((key) => ({ key, flags: 7, value: '/wA=' }));
+  await lictor('kv import -', { stdin: JSON.stringify(entries) });
+  await lictor('kv import -prefix=/copy -', { stdin: JSON.stringify(entries) });
+  expect(JSON.parse((await lictor('kv export')).stdout)).toEqual(
+    expect.arrayContaining([...entries, { ...entries[1], key: 'copy/after-slash' }]),
+  );
+});
+
+it('keeps the metadata of an intention through changes of its destination', async () => {
+  for (const source of ['a', 'b']) await lictor(`intention create -meta team=${source} ${source} tagged`);
+  expect((await lictor('intention audit -on tagged')).stderr).toContain('would lose their metadata');
+  expect((await lictor('intention delete a tagged')).exitCode).toBe(0);
+  expect((await lictor('intention get a tagged')).stderr).toContain('not found');
+  expect((await lictor('intention get b tagged')).stdout).toMatch(/Meta\[team\]: +b/);
 });

@@ -1,6 +1,6 @@
-import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { isObject } from '@lictor/base';
+import { linesOf } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { CommandFailure, defineApiCommand, EXIT, withErrorPrefix } from '../framework/command.ts';
 import { booleanFlag, stringFlag } from '../framework/flags.ts';
@@ -16,6 +16,7 @@ Usage: {program} info [options]
   Prints the agent's internal statistics, grouped by component.
 `,
   flags: {},
+  takesNoArguments: true,
   run: async ({ io, client }) => {
     const { Stats } = await withErrorPrefix('Error querying agent', () => client().agent.self());
     if (!isObject(Stats)) throw new CommandFailure("Agent response did not contain 'Stats' key");
@@ -35,6 +36,7 @@ Usage: {program} reload [options]
   changed keys that need a restart.
 `,
   flags: {},
+  takesNoArguments: true,
   run: async ({ io, client }) => {
     const { ignoredKeys } = await withErrorPrefix('Error reloading', () => client().agent.reloadAndReport());
     print(io, 'Configuration reload triggered');
@@ -69,7 +71,8 @@ Usage: {program} maint [options]
     reason: stringFlag('Show this reason to other operators.', '', 'text'),
     service: stringFlag("Select the service with this ID. Default: the agent's node.", '', 'id'),
   },
-  run: async ({ flags, io, client }) => {
+  takesNoArguments: true,
+  run: async ({ flags, args, io, client }) => {
     const { enable, disable, reason, service } = flags;
     if (enable && disable) throw new CommandFailure('Only one of -enable or -disable may be provided');
     if (!enable && reason !== '') throw new CommandFailure('Reason may only be provided with -enable');
@@ -78,6 +81,8 @@ Usage: {program} maint [options]
     if (!enable && !disable) return showMaintenance(connected, io);
     const [doing, done] = enable ? ['enabling', 'enabled'] : ['disabling', 'disabled'];
     if (service === '') {
+      // After -reason, an argument may be the rest of a text without quotes.
+      if (reason === '' && args[0] !== undefined) await refuseServiceArgument(connected, args[0]);
       await withErrorPrefix(`Error ${doing} node maintenance`, () => connected.agent.maintainNode(enable, reason));
       print(io, `Node maintenance is now ${done}`);
     } else {
@@ -100,6 +105,7 @@ Usage: {program} monitor [options]
     'log-level': stringFlag('Set the lowest level to print: trace, debug, info, warn or error. Default: info.', 'INFO', 'level'),
     'log-json': booleanFlag('Print the log as JSON lines.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const logJson = flags['log-json'];
     const context = logJson ? 'Error starting JSON monitor' : 'Error starting monitor';
@@ -107,6 +113,13 @@ Usage: {program} monitor [options]
     return follow(log, io);
   },
 });
+
+/** Keeps `maint -enable web` from taking all services of the node out of service. */
+async function refuseServiceArgument({ agent }: LictorClient, argument: string): Promise<void> {
+  const services = await withErrorPrefix('Error querying Consul agent', () => agent.services());
+  const meant = Object.values(services).find(({ ID, Service }) => ID === argument || Service === argument);
+  if (meant !== undefined) throw new CommandFailure(`This would apply to the whole node. For the service, write -service=${meant.ID}`);
+}
 
 async function showMaintenance({ agent }: LictorClient, io: Io): Promise<number> {
   const self = await withErrorPrefix('Error querying Consul agent', () => agent.self());
@@ -124,7 +137,7 @@ async function showMaintenance({ agent }: LictorClient, io: Io): Promise<number>
 /** Prints log lines. @returns exit code 0 when the process is asked to stop, 1 when the agent ends the stream */
 async function follow(log: Readable, io: Io): Promise<number> {
   try {
-    for await (const line of createInterface({ input: log, crlfDelay: Number.POSITIVE_INFINITY })) {
+    for await (const line of linesOf(log)) {
       if (line === '') continue;
       print(io, line);
       await waitForReader(io);

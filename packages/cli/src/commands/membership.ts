@@ -36,6 +36,7 @@ Usage: {program} members [options]
     segment: stringFlag('Show only members of this network segment. Default: all segments.', ALL_SEGMENTS),
     filter: stringFlag('Show only members that match this filter expression.', '', 'expression'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const isWanted =
       flags.status === ANY_STATUS
@@ -61,6 +62,7 @@ Usage: {program} join [options] ADDRESS...
   flags: { ...partitionFlag, wan: booleanFlag('Join the WAN pool, which connects the servers of all datacenters.') },
   run: async ({ flags, args, io, help, client }) => {
     if (args.length === 0) throw new CommandFailure(`At least one address to join must be specified.\n\n${help}`);
+    if (args.some((word) => word.startsWith('-'))) throw new CommandFailure('Flags must come before the addresses.');
     const { agent } = client();
     let joined = 0;
     for (const address of args) {

@@ -16,6 +16,7 @@ Usage: {program} version [options]
   format for scripts, and then Lictor's own version.
 `,
   flags: { format: formatFlag },
+  takesNoArguments: true,
   run: async ({ flags, io }) => {
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);
     print(io, flags.format === 'json' ? formatJson() : formatPretty());

@@ -1,7 +1,7 @@
 import { InputError } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { goFileError } from './data-source.ts';
-import { type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
+import { findIgnoredFlag, type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
 import { formatHelp } from './help.ts';
 import { clientFlags, type ClientFlagValues, createHttpClient } from './http-flags.ts';
 import { type Io, printError } from './io.ts';
@@ -62,6 +62,8 @@ export interface CommandDefinition<F extends Flags> {
   readonly handlesHangup?: boolean;
   readonly outlives?: Command['outlives'];
   readonly printsLog?: boolean;
+  /** Warns about arguments, and refuses those that would make a flag ineffective. Scripts may pass others, because Consul ignores them. */
+  readonly takesNoArguments?: boolean;
   /** The exit code for an invalid flag; 1 by default. */
   readonly usageExitCode?: number;
   /** Resolves with the exit code, or with nothing after a success. */
@@ -87,6 +89,7 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
       }
       try {
         const { values, given, args } = parsed;
+        if (definition.takesNoArguments) checkStrayArguments(flags, argv, args, io);
         return (await definition.run({ flags: values, given, args, io, help: help(io.program) })) ?? EXIT.ok;
       } catch (error) {
         if (error instanceof InputError) {
@@ -99,6 +102,15 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
       }
     },
   };
+}
+
+/** The arguments are not quoted, because one may be a secret. Those after `--` are deliberate. @throws CommandFailure */
+function checkStrayArguments(flags: Flags, argv: readonly string[], args: readonly string[], io: Io): void {
+  const before = argv.at(-args.length - 1) ?? '';
+  if (args.length === 0 || before === '--') return;
+  const problem = findIgnoredFlag(flags, before, args);
+  if (problem !== undefined) throw new CommandFailure(problem);
+  printError(io, 'Warning: this command takes only flags, so its other arguments are ignored.');
 }
 
 /** Prints an error in the flags above the help text, as Go does, and a hint below it. */

@@ -57,8 +57,24 @@ export function parseFlags<F extends Flags>(flags: F, argv: readonly string[]): 
   return { kind: 'parsed', values: Object.fromEntries(values) as FlagValues<F>, given, args: argv.slice(position) };
 }
 
+/**
+ * Describes how the arguments at which parsing has stopped keep a flag from having the value that the user has written.
+ * @param before the word of the command line that precedes `args`
+ */
+export function findIgnoredFlag(flags: Flags, before: string, args: readonly string[]): string | undefined {
+  const isFlag = (word: string): boolean => word.startsWith('-') && Object.hasOwn(flags, nameOf(word));
+  if (isFlag(before) && !before.includes('=') && flags[nameOf(before)]?.isBoolean && parseBool(args[0] ?? '') === false)
+    return `A boolean flag takes its value after "=": write ${before}=false`;
+  const ignored = args.find(isFlag);
+  return ignored && `-${nameOf(ignored)} would be ignored, because it follows an argument that is not a flag`;
+}
+
+function nameOf(argument: string): string {
+  return argument.replace(/^--?/, '').replace(/=.*/s, '');
+}
+
 function hintFor(argument: string, flags: Flags): { readonly hint?: string } {
-  const name = argument.replace(/^--?/, '').replace(/=.*/s, '');
+  const name = nameOf(argument);
   const meant = Object.hasOwn(flags, name) ? undefined : closestTo(name, Object.keys(flags));
   return meant === undefined ? {} : { hint: `There is no flag -${name}. Did you mean -${meant}?` };
 }

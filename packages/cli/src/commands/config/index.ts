@@ -25,6 +25,7 @@ Usage: {program} config read [options] -kind KIND -name NAME
     kind: stringFlag('Read an entry of this kind.'),
     name: stringFlag('Read the entry with this name.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { kind, name } = flags;
     if (kind === '') throw new CommandFailure('Must specify the -kind parameter');
@@ -52,6 +53,7 @@ Usage: {program} config list [options] -kind KIND
     kind: stringFlag('List entries of this kind.'),
     filter: stringFlag('List only entries that match this filter expression.', '', 'expression'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { kind, filter } = flags;
     if (kind === '') throw new CommandFailure('Must specify the -kind parameter');
@@ -112,6 +114,7 @@ Usage: {program} config delete [options] -filename FILE
     cas: booleanFlag('Use with -modify-index: delete the entry only if its ModifyIndex is still the given one.'),
     'modify-index': uint64Flag('Set the ModifyIndex that -cas expects.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { filename, cas } = flags;
     const modifyIndex = Number(flags['modify-index']);

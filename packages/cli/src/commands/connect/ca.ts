@@ -37,6 +37,7 @@ Usage: {program} connect ca get-config [options]
   Prints the configuration of the mesh's certificate authority as JSON.
 `,
   flags: serverFlags,
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { value } = await withErrorPrefix('Error querying CA configuration', () =>
       client().connect.caConfiguration(consistencyOf(flags)),
@@ -60,6 +61,7 @@ Usage: {program} connect ca set-config [options] -config-file FILE
       'Change the root even if the old one cannot sign the new one. Connections may fail until every proxy has the new root.',
     ),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const file = flags['config-file'];
     if (file === '') throw new CommandFailure('The -config-file flag is required');

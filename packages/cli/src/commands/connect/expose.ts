@@ -39,6 +39,7 @@ Usage: {program} connect expose [options]
     host: listFlag('Route requests for this host to the service. May be given more than once.', 'name'),
     ...serverFlags,
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { port, protocol, host: hosts } = flags;
     if (flags.service === '') throw new CommandFailure('A service name must be given via the -service flag.');

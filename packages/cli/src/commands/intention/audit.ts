@@ -5,7 +5,7 @@ import { booleanFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
-import { auditedDestinations, callerName, scopeName, warnOfAudit } from './shared.ts';
+import { auditedDestinations, callerName, scopeName, warnOfAudit, wouldLoseMetadata } from './shared.ts';
 
 export const command = defineApiCommand({
   usage: `
@@ -57,7 +57,12 @@ async function list(client: LictorClient, options: QueryOptions): Promise<string
 }
 
 async function switchDestination({ connect }: LictorClient, destination: string, isOn: boolean): Promise<void> {
-  if (!(await connect.setAudit(destination, isOn))) throw new Error('the config entry was changed at the same time; try again');
+  const isWritten = await connect.setAudit(destination, isOn).catch((cause: unknown) => {
+    if (!wouldLoseMetadata(cause)) throw cause;
+    const remedy = 'audit a single intention or the mesh instead, or write its service-intentions entry without LegacyMeta first';
+    throw new Error(`the intentions of ${destination} would lose their metadata: ${remedy}`, { cause });
+  });
+  if (!isWritten) throw new Error('the config entry was changed at the same time; try again');
 }
 
 async function switchIntention({ connect }: LictorClient, source: string, destination: string, Audit: boolean): Promise<void> {

@@ -7,7 +7,7 @@ import { clientConfig, consistencyOf, serverFlags, tenancyFlags } from '../../fr
 import { print, printError } from '../../framework/io.ts';
 import { columnize } from '../../text/columns.ts';
 import { formatRfc850 } from '../../text/dates.ts';
-import { actionOf, destinationOf, formatIntention, sourceOf, warnOfAudit } from './shared.ts';
+import { actionOf, destinationOf, formatIntention, sourceOf, warnOfAudit, wouldLoseMetadata } from './shared.ts';
 
 export const checkCommand = defineApiCommand({
   usage: `
@@ -62,6 +62,7 @@ Usage: {program} intention list [options]
   Lists all intentions. The exit code is 2 if there are none.
 `,
   flags: { ...serverFlags, ...tenancyFlags },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { value: intentions, meta } = await withErrorPrefix('Failed to retrieve the intentions list', () =>
       client().connect.intentions(consistencyOf(flags)),
@@ -126,11 +127,21 @@ Usage: {program} intention delete [options] ID
     const { connect } = client();
     if (first === undefined || args.length > 2) throw new CommandFailure('command requires exactly 1 or 2 arguments');
     await withErrorPrefix('Error deleting the intention', () =>
-      second === undefined ? connect.deleteIntention(first) : connect.deleteIntentionExact(first, second),
+      second === undefined ? connect.deleteIntention(first) : deleteByNames(client(), first, second),
     );
     print(io, 'Intention deleted.');
   },
 });
+
+async function deleteByNames({ connect }: LictorClient, source: string, destination: string): Promise<void> {
+  try {
+    await connect.deleteIntentionExact(source, destination);
+  } catch (error) {
+    const id = wouldLoseMetadata(error) && (await connect.intentionExact(source, destination)).value?.ID;
+    if (!id) throw error;
+    await connect.deleteIntention(id);
+  }
+}
 
 async function findIntention({ connect }: LictorClient, args: readonly string[]): Promise<Intention> {
   const [first, second] = args;

@@ -78,6 +78,11 @@ export async function addIntention({ connect }: LictorClient, intention: Intenti
   }
 }
 
+/** Whether a write was refused because it would discard the metadata that the legacy API keeps for the destination's intentions. */
+export function wouldLoseMetadata(error: unknown): boolean {
+  return error instanceof ApiError && error.body.includes('LegacyMeta must be omitted');
+}
+
 function describeAction(intention: IntentionView): string {
   const { Permissions = [] } = intention;
   if (Permissions.length === 0) return actionOf(intention);

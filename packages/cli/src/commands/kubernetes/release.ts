@@ -37,6 +37,7 @@ Usage: {program} kubernetes setup -settings FILE [options]
   before each install and upgrade.
 `,
   flags: releaseFlags,
+  takesNoArguments: true,
   run: ({ flags, io }) =>
     withErrorPrefix('Error setting up the release', async () => {
       using release = await openRelease(flags, io);
@@ -59,6 +60,7 @@ Usage: {program} kubernetes controller -settings FILE [options]
   },
   handlesSignals: true,
   outlives: 'any reader',
+  takesNoArguments: true,
   run: ({ flags, io, client }) =>
     withErrorPrefix('Error running the controller', async () => {
       const webhookAddress = parseHostPort(flags['webhook-addr']);
@@ -91,6 +93,7 @@ Usage: {program} kubernetes cleanup -settings FILE [options]
   See deploy/helm/lictor/README.md.
 `,
   flags: { ...releaseFlags, force: booleanFlag('Clean up even when Helm is not uninstalling the release.') },
+  takesNoArguments: true,
   run: ({ flags, io }) =>
     withErrorPrefix('Error cleaning up the release', async () => {
       using release = await openRelease(flags, io);

@@ -24,6 +24,7 @@ Usage: {program} operator autopilot get-config [options]
   Prints the settings of Autopilot, which watches and removes servers.
 `,
   flags: serverFlags,
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const config = await withErrorPrefix('Error querying Autopilot configuration', () =>
       client().operator.autopilotConfiguration(consistencyOf(flags)),
@@ -65,6 +66,7 @@ Usage: {program} operator autopilot set-config [options]
     'disable-upgrade-migration': booleanFlag('Store this setting of Consul Enterprise. It has no effect.'),
     'upgrade-version-tag': stringFlag('Store this setting of Consul Enterprise. It has no effect.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, given, io, client }) => {
     const { operator } = client();
     const current = await withErrorPrefix('Error querying Autopilot configuration', () => operator.autopilotConfiguration());
@@ -95,6 +97,7 @@ Usage: {program} operator autopilot health [options]
   so that scripts can wait for a healthy cluster.
 `,
   flags: { ...serverFlags, format: formatFlag },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const health = await withErrorPrefix('Error querying Autopilot health', () => client().operator.autopilotHealth(consistencyOf(flags)));
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);
@@ -111,6 +114,7 @@ Usage: {program} operator autopilot state [options]
   without an outage.
 `,
   flags: { ...serverFlags, format: formatFlag },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const state = await withErrorPrefix('Error querying Autopilot state', () => readState(client().operator, consistencyOf(flags)));
     if (flags.format !== 'pretty' && flags.format !== 'json') throw new CommandFailure(`Unknown format: ${flags.format}`);

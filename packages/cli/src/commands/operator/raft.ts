@@ -20,6 +20,7 @@ Usage: {program} operator raft list-peers [options]
   Lists the servers of the Raft group and how far each one is behind the leader.
 `,
   flags: serverFlags,
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { Servers } = await withErrorPrefix('Error getting peers: Failed to retrieve raft configuration', () =>
       client().operator.raftConfiguration(consistencyOf(flags)),
@@ -41,6 +42,7 @@ Usage: {program} operator raft remove-peer [options]
     address: stringFlag('Remove the server with this RPC address, as ip:port.', '', 'address'),
     id: stringFlag('Remove the server with this ID.', '', 'id'),
   },
+  takesNoArguments: true,
   run: async ({ flags: { address, id }, io, client }) => {
     if (address === '' && id === '') throw new CommandFailure('Error removing peer: an address or id is required for the peer to remove');
     if (address !== '' && id !== '') throw new CommandFailure('Error removing peer: cannot give both an address and id');
@@ -56,6 +58,7 @@ Usage: {program} operator raft transfer-leader [options]
   Makes another server the leader: the one given by -id, or any.
 `,
   flags: { ...serverFlags, id: stringFlag('Make the server with this ID the leader.', '', 'id') },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { operator } = client();
     const isDone = await operator.transferLeader(flags.id).catch((error: unknown) => {

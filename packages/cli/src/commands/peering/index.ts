@@ -20,6 +20,7 @@ Usage: {program} peering generate-token [options] -name=PEER
     'server-external-addresses': stringFlag('Let the peer dial these comma-separated addresses, such as that of a load balancer.'),
     ...formatFlags,
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     const request = { PeerName: name, Meta: flags.meta, ServerExternalAddresses: commaSeparated(flags['server-external-addresses']) };
@@ -35,6 +36,7 @@ Usage: {program} peering establish [options] -name=PEER -peering-token=TOKEN
   Dials the cluster that has made the token. A token can be used once.
 `,
   flags: { name: nameFlag, 'peering-token': stringFlag('The token from the other cluster. Required.'), meta: metaFlag },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     const request = { PeerName: name, PeeringToken: requireFlag(flags, 'peering-token'), Meta: flags.meta };
@@ -50,6 +52,7 @@ Usage: {program} peering list [options]
   Lists the peerings with their states.
 `,
   flags: formatFlags,
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { value } = await withErrorPrefix('Error listing peerings', () => client().peering.list());
     const table = columnize([['Name', 'State', 'Imported Svcs', 'Exported Svcs', 'Meta'], ...value.map(toRow)]);
@@ -64,6 +67,7 @@ Usage: {program} peering read [options] -name=PEER
   Shows the state of a peering and of its stream.
 `,
   flags: { name: nameFlag, ...formatFlags },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     const peering = await readPeering(client(), name);
@@ -78,6 +82,7 @@ Usage: {program} peering exported-services [options] -name=PEER
   Lists the services that this cluster exports to a peer.
 `,
   flags: { name: nameFlag, ...formatFlags },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     const services = (await readPeering(client(), name)).StreamStatus.ExportedServices ?? [];
@@ -98,6 +103,7 @@ Usage: {program} peering delete [options] -name=PEER
   imported from it. The peer sees the peering as TERMINATED.
 `,
   flags: { name: nameFlag },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     await withErrorPrefix(`Error deleting peering for ${name}`, () => client().peering.delete(name));

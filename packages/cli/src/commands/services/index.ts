@@ -87,6 +87,7 @@ Usage: {program} services export [options] -name=SERVICE -consumer-peers=PEERS
     name: stringFlag('The name of the service. Required.'),
     'consumer-peers': stringFlag('The peers, separated by commas. Required.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const name = requireFlag(flags, 'name');
     const peers = commaSeparated(requireFlag(flags, 'consumer-peers'));
@@ -112,6 +113,7 @@ Usage: {program} services exported-services [options]
   Lists the exported services with the peers that get them.
 `,
   flags: { filter: stringFlag('Show only what matches this expression over Service and Consumers.Peers.'), ...formatFlags, ...serverFlags },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const { value } = await withErrorPrefix('Error reading exported services', () =>
       client().peering.exportedServices(consistencyOf(flags)),

@@ -74,6 +74,7 @@ Usage: {program} tls ca create [options]
     domain: stringFlag('Set the DNS domain of the agents, with which the file names begin. Default: consul.', 'consul'),
     'name-constraint': booleanFlag('Let the CA sign only for localhost and for hosts below -domain and -additional-name-constraint.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io }) => {
     const { domain } = flags;
     const certificateFile = `${domain}-agent-ca.pem`;
@@ -126,6 +127,7 @@ Usage: {program} tls cert create [options]
     node: stringFlag('Use with -server: also add the name NODE.server.DC.DOMAIN to the certificate.'),
     server: booleanFlag('Create a certificate for a server.'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io }) => {
     if (flags.ca === '') throw new CommandFailure('Please provide the ca');
     if (flags.key === '') throw new CommandFailure('Please provide the key');

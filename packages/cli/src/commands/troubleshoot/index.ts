@@ -63,6 +63,7 @@ Usage: {program} troubleshoot upstreams [options]
       $ {program} troubleshoot upstreams -envoy-admin-endpoint localhost:19001
 `,
   flags: adminProxyFlags,
+  takesNoArguments: true,
   run: async ({ flags, io }) => {
     const { upstreamIds, intercepted } = await openAdminProxy(flags, io, 'error calling GetUpstreams');
     print(io, `==> Upstreams (explicit upstreams only) (${upstreamIds.length})\n`);
@@ -92,6 +93,7 @@ Usage: {program} troubleshoot proxy [options]
     'upstream-envoy-id': stringFlag('Examine the explicit upstream with this ID. Also UPSTREAM_ENVOY_ID.', '', 'id'),
     'upstream-ip': stringFlag('Examine the upstream of a transparent proxy at this address. Also UPSTREAM_IP.', '', 'ip'),
   },
+  takesNoArguments: true,
   run: async ({ flags, io, client }) => {
     const ip = flags['upstream-ip'] || (io.env.UPSTREAM_IP ?? '');
     const id = flags['upstream-envoy-id'] || (flags['upstream-ip'] === '' ? (io.env.UPSTREAM_ENVOY_ID ?? '') : '');

@@ -24,6 +24,7 @@ Usage: {program} troubleshoot ports [options]
     host: stringFlag('Connect to this machine. Default: the host in CONSUL_HTTP_ADDR.'),
     ports: stringFlag(`Try these ports, separated by commas, at most ${MAX_PORTS}. Default: ${DEFAULT_PORTS}.`),
   },
+  takesNoArguments: true,
   run: async ({ flags, io }) => {
     const host = hostOf(flags.host || (io.env.CONSUL_HTTP_ADDR ?? ''));
     if (host === '') throw new CommandFailure('-host is required. or set environment variable CONSUL_HTTP_ADDR');
