@@ -1,8 +1,10 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '@lictor/cli/internal/testing';
-import { until } from '@lictor/test-kit';
+import { requires, until } from '@lictor/test-kit';
 import { type ClusterOptions, startCluster, type TestAgent } from '@lictor/testing/cluster';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { missingPrograms } from './support/process.ts';
@@ -31,9 +33,9 @@ async function lictor({ httpAddress }: TestAgent, ...words: string[]): Promise<s
 }
 
 /** Restores the file into a new cluster, and returns the key `color` of that. */
-async function colorIn(file: string): Promise<string> {
+async function colorIn(...args: string[]): Promise<string> {
   await using fresh = await startCluster();
-  await lictor(fresh.agent, 'snapshot', 'restore', file);
+  await lictor(fresh.agent, 'snapshot', 'restore', ...args);
   return await lictor(fresh.agent, 'kv', 'get', 'color');
 }
 
@@ -117,5 +119,73 @@ describe('scheduled snapshots', { timeout: 180_000 }, () => {
     const failure = await until(() => refused.log.find((line) => line.includes('a scheduled snapshot failed')));
     expect(failure).toMatch(/cannot write s3:\/\/backups\/dc1\/lictor-dc1-.*SignatureDoesNotMatch/);
     expect(refused.log.join('')).not.toContain('a-wrong-secret');
+  });
+});
+
+describe.runIf(requires('age (.ci/install-packages)', spawnSync('age', ['--version']).status === 0))('encrypted snapshots', () => {
+  function newKey() {
+    const file = join(scratchFolder(), 'backup.key');
+    execFileSync('age-keygen', ['-o', file], { stdio: 'ignore' });
+    return { file, recipient: execFileSync('age-keygen', ['-y', file], { encoding: 'utf8' }).trim() };
+  }
+
+  async function saveEncrypted() {
+    const [key, file] = [newKey(), join(scratchFolder(), 'backup.snap.age')];
+    const { agent } = (await startScheduled({})).cluster;
+    await lictor(agent, 'kv', 'put', 'color', 'red');
+    await lictor(agent, 'kv', 'put', 'several-chunks', randomBytes(200_000).toString('hex'));
+    await lictor(agent, 'snapshot', 'save', `-encrypt-to=${key.recipient}`, file);
+    return { agent, key, file };
+  }
+
+  it('are scheduled for each of their keys, and expire', async () => {
+    const [folder, keys] = [scratchFolder(), [newKey(), newKey()]];
+    const recipients = JSON.stringify(keys.map(({ recipient }) => recipient));
+    const { cluster, saved } = await startScheduled({
+      hcl: `snapshots { interval = "1s" retain = 1 encrypt_to = ${recipients} local_storage { path = "${folder}" } }`,
+    });
+    await lictor(cluster.agent, 'kv', 'put', 'color', 'pink');
+    const before = saved().length;
+    await until(() => saved().length > before + 1 && !readdirSync(folder).some((name) => join(folder, name) === saved()[0]));
+    await cluster.agent.kill();
+    const file = saved().at(-1)!;
+    expect(file).toMatch(/\.snap\.age$/);
+    expect(readFileSync(file, 'latin1').match(/^-> X25519 /gm)).toHaveLength(2);
+    for (const key of keys) expect(await colorIn(`-identity=${key.file}`, file)).toBe('pink');
+  });
+
+  it('can be exchanged with the age command, also with a key file from Windows', async () => {
+    const { agent, key, file } = await saveEncrypted();
+    execFileSync('age', ['--decrypt', '-i', key.file, '-o', `${file}.plain`, file]);
+    expect(await colorIn(`${file}.plain`)).toBe('red');
+    execFileSync('age', ['-r', key.recipient, '-o', file, `${file}.plain`]);
+    writeFileSync(key.file, `\uFEFF${readFileSync(key.file, 'utf8').replaceAll('\n', '\r\n')}`, 'utf16le');
+    for (const command of ['inspect', 'decode']) {
+      expect(await lictor(agent, 'snapshot', command, `-identity=${key.file}`, file)).toBe(
+        await lictor(agent, 'snapshot', command, `${file}.plain`),
+      );
+    }
+  });
+
+  it('change nothing and print no secret when the key or the file is wrong', async () => {
+    const { agent, key, file } = await saveEncrypted();
+    await lictor(agent, 'kv', 'put', 'color', 'newer');
+    const secret = readFileSync(key.file, 'utf8').trim().split('\n').at(-1)!;
+    writeFileSync(`${key.file}.cut`, `# comment\n${secret.slice(0, -3)}`);
+    copyFileSync(file, `${file}.cut`);
+    truncateSync(`${file}.cut`, statSync(file).size - 1000);
+    for (const [cause, ...args] of [
+      ['is encrypted; pass the file with its age private key as -identity', 'restore', file],
+      ['cannot be decrypted with this key', 'restore', `-identity=${newKey().file}`, file],
+      ['backup.key.cut:2', 'restore', `-identity=${key.file}.cut`, file],
+      ['is damaged or incomplete', 'restore', `-identity=${key.file}`, `${file}.cut`],
+      ['recipient 1 is not a valid age public key', 'save', `-encrypt-to=${secret}`, file],
+      ['recipient 1 is not a valid age public key', 'save', '-encrypt-to=', file],
+    ]) {
+      const { exitCode, stderr } = await run(['snapshot', ...args], { agent: agent.httpAddress });
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining(cause!)]);
+      expect(stderr.toUpperCase()).not.toContain(secret.slice(20, 40));
+    }
+    expect(await lictor(agent, 'kv', 'get', 'color')).toBe('newer');
   });
 });

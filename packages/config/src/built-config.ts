@@ -442,6 +442,8 @@ export interface SnapshotsConfig {
   readonly intervalMs: number;
   /** The number of snapshots to keep, or 0 for all. */
   readonly retain: number;
+  /** The age public keys to which snapshots are encrypted. Without any, snapshots are not encrypted. */
+  readonly encryptTo?: readonly string[] | undefined;
   readonly storage: { readonly kind: 'folder'; readonly path: string } | S3SnapshotStorage;
 }
 

@@ -23,6 +23,7 @@ export { decodeCommand, encodeCommand } from './fsm/codec.ts';
 export { COMMAND_HANDLERS } from './fsm/commands/index.ts';
 export { Fsm } from './fsm/fsm.ts';
 export * from './fsm/snapshot/archive.ts';
+export { AGE_SIGNATURE, createArchiveCipher, createArchiveDecrypter } from './fsm/snapshot/encryption.ts';
 export { encodeSnapshot } from './fsm/snapshot/encode.ts';
 export { encodeMsgpack as encodeStateValue } from './msgpack/codec.ts';
 export { readMsgpackText, skipMsgpack } from './msgpack/walk.ts';

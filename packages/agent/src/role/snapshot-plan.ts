@@ -13,10 +13,11 @@ const READ_BYTES = 512 * 1024;
 export function snapshotPlanOf(currentConfig: () => RuntimeConfig): SnapshotPlan | undefined {
   const { snapshots } = currentConfig();
   if (snapshots === undefined) return undefined;
-  const { intervalMs, retain, storage } = snapshots;
+  const { intervalMs, retain, encryptTo, storage } = snapshots;
   return {
     intervalMs,
     retain,
+    encryptTo,
     destination: storage.kind === 'folder' ? folderDestination(storage.path) : s3Destination(storage, currentConfig),
   };
 }

@@ -16,6 +16,7 @@ describe('snapshots', () => {
     expect(load(`snapshots { ${FOLDER} }`).snapshots).toEqual({
       intervalMs: 3_600_000,
       retain: 30,
+      encryptTo: [],
       storage: { kind: 'folder', path: '/backup' },
     });
     expect(load('snapshots { aws_storage { s3_bucket = "b" } }').snapshots?.storage).toMatchObject({
@@ -41,6 +42,7 @@ describe('snapshots', () => {
     [`${FOLDER} aws_storage { s3_bucket = "b" }`, 'cannot be used together'],
     [`${FOLDER} interval = "0s"`, 'must be at least 1s'],
     [`${FOLDER} retain = -1`, 'cannot be negative'],
+    [`${FOLDER} encrypt_to = ["age1${'q'.repeat(58)}"]`, 'must list valid age public keys'],
     ['aws_storage { s3_bucket = "s3://b" }', 'the name of the bucket alone'],
     ['aws_storage { s3_bucket = "b" s3_endpoint = "ftp://store" }', 'must be an HTTP or HTTPS address'],
     ['aws_storage { s3_bucket = "b" access_key_id = "id" }', 'needs secret_access_key'],

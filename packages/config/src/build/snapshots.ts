@@ -1,4 +1,5 @@
 import { Secret } from '@lictor/protocol/internal';
+import { bech32 } from '@scure/base';
 import type { S3SnapshotStorage, SnapshotsConfig } from '../built-config.ts';
 import type { KeyOf } from '../options/index.ts';
 import { snapshotOptions } from '../options/snapshots.ts';
@@ -20,7 +21,16 @@ export function buildSnapshots(raw: RawReader, origins: Origins): SnapshotsConfi
   const [intervalMs, retain] = [raw.durationMs('snapshots.interval'), raw.integer('snapshots.retain')];
   if (intervalMs < MIN_INTERVAL_MS) throw invalidOption('snapshots.interval', 'must be at least 1s');
   if (retain < 0) throw invalidOption('snapshots.retain', 'cannot be negative');
-  return { intervalMs, retain, storage: path === '' ? buildS3(raw) : { kind: 'folder', path } };
+  const encryptTo = raw.strings('snapshots.encrypt_to');
+  if (!encryptTo.every(isAgePublicKey)) {
+    throw invalidOption('snapshots.encrypt_to', 'must list valid age public keys; "age-keygen -y FILE" prints the one for a key file');
+  }
+  return { intervalMs, retain, encryptTo, storage: path === '' ? buildS3(raw) : { kind: 'folder', path } };
+}
+
+/** A key is checked here, including its checksum, because a mistyped one would otherwise show only when this server leads. */
+function isAgePublicKey(key: string): boolean {
+  return /^age(1pq|1tag|1tagpq)?$/.test(bech32.decodeUnsafe(key, false)?.prefix ?? '') && key === key.toLowerCase();
 }
 
 function buildS3(raw: RawReader): S3SnapshotStorage {

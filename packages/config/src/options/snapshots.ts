@@ -4,6 +4,7 @@ import { option } from './types.ts';
 export const snapshotOptions = [
   option('snapshots.interval', 'duration', 'Take a scheduled snapshot (backup) this often.', { default: '1h' }),
   option('snapshots.retain', 'int', 'Keep this many scheduled snapshots; 0 keeps all.', { default: 30 }),
+  option('snapshots.encrypt_to', 'strings', 'Encrypt snapshots to these age public keys. Each of their private keys can decrypt them.'),
   option('snapshots.local_storage.path', 'string', 'Save snapshots to this directory on the leader.'),
   option('snapshots.aws_storage.s3_bucket', 'string', 'Upload snapshots from the leader to this S3 bucket.'),
   option('snapshots.aws_storage.s3_key_prefix', 'string', 'Store snapshots under this key prefix.', { default: 'consul-snapshot' }),

@@ -36,7 +36,7 @@ export interface OwnFile {
 }
 
 /** What follows the prefix in a name: `20260102T030405Z-1234.snap`. */
-const AFTER_PREFIX = /^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\d+)\.snap(\.partial)?$/;
+const AFTER_PREFIX = /^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)-(\d+)\.snap(?:\.age)?(\.partial)?$/;
 
 /**
  * Takes snapshots at intervals while this server leads.
@@ -158,13 +158,13 @@ export class SnapshotSchedule implements LeaderTask {
   }
 
   async #take(signal: AbortSignal, onProgress: () => void): Promise<Pick<OwnFile, 'name' | 'takenAtMs'>> {
-    const { destination } = this.#config;
+    const { destination, encryptTo = [] } = this.#config;
     const { clock, logger, metrics, createBackup } = this.#deps;
     const [takenAtMs, startMs] = [Math.trunc(clock.now()), clock.monotonic()];
     const { meta, archive } = await createBackup();
     signal.throwIfAborted();
-    const name = nameOf(this.#prefix(), takenAtMs, meta.Index);
-    const bytes = await storeVerified(destination, name, archive, { clock, signal, onProgress });
+    const name = nameOf(this.#prefix(), takenAtMs, meta.Index) + (encryptTo.length > 0 ? '.age' : '');
+    const bytes = await storeVerified(destination, name, archive, { clock, signal, encryptTo, onProgress });
     metrics.addSample('snapshot.scheduled.save', clock.monotonic() - startMs);
     logger.info('saved and verified a snapshot', { location: destination.locate(name), index: meta.Index, bytes });
     return { name, takenAtMs };

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
 import { type Clock, messageOf } from '@lictor/base';
 import { joinParts, verifyArchive } from '../fsm/snapshot/archive.ts';
+import { createArchiveCipher } from '../fsm/snapshot/encryption.ts';
 import type { SnapshotDestination } from './types.ts';
 
 export interface StoreDeps {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly encryptTo?: readonly string[];
   /** Is called for each part that is written or read back. */
   readonly onProgress: () => void;
 }
@@ -22,8 +24,9 @@ export async function storeVerified(
   archive: AsyncIterable<Uint8Array>,
   deps: StoreDeps,
 ): Promise<number> {
-  const { clock, signal } = deps;
-  const written = new DigestedStream(archive, deps);
+  const { clock, signal, encryptTo = [] } = deps;
+  const cipher = await createArchiveCipher(encryptTo, clock);
+  const written = new DigestedStream(cipher.encrypt(archive), deps);
   try {
     await (destination.putStream?.(name, written, signal) ?? destination.put(name, await joinParts(written, clock), signal));
   } finally {
@@ -31,7 +34,7 @@ export async function storeVerified(
   }
   try {
     const copy = new DigestedStream(await destination.get(name, signal), deps);
-    const [verified] = await Promise.allSettled([verifyArchive(copy, clock)]);
+    const [verified] = await Promise.allSettled([verifyArchive(cipher.decrypt(copy), clock)]);
     // A difference explains why the copy does not decode, so it is reported first.
     await requireSameBytes(copy, written);
     if (verified.status === 'rejected') throw verified.reason;

@@ -6,7 +6,15 @@ import { consumeArchive, inspectArchive, isConsulState, recordsAsJson } from '@l
 import { CommandFailure, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { booleanFlag, formatFlag, integerFlag, stringFlag } from '../../framework/flags.ts';
 import { print, waitForReader } from '../../framework/io.ts';
-import { checkArchive, fileArgument, isRawState, openArchiveFile, readRawMeta } from '../../snapshot/load.ts';
+import {
+  type ArchiveFile,
+  checkArchive,
+  fileArgument,
+  identityFlag,
+  isRawState,
+  openArchiveFile,
+  readRawMeta,
+} from '../../snapshot/load.ts';
 import { type KeyBreakdown, readStatistics, type SnapshotStatistics, type TypeStatistics } from '../../snapshot/statistics.ts';
 import { tabulate } from '../../text/columns.ts';
 
@@ -41,12 +49,15 @@ Usage: {program} snapshot inspect [options] FILE
     kvdepth: integerFlag('Use with -kvdetails: group the keys by this many parts of their path. Default: 2.', 2),
     kvfilter: stringFlag('Use with -kvdetails: show only keys that start with this prefix.', '', 'prefix'),
     format: formatFlag,
+    identity: identityFlag,
   },
   run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
     const path = resolve(io.cwd, file);
     const breakdown = flags.kvdetails ? { depth: flags.kvdepth, prefix: flags.kvfilter } : undefined;
-    const inspection = await inspect(path, file, breakdown);
+    const inspection = isRawState(path)
+      ? await inspectRaw(path, breakdown)
+      : await inspect(await openArchiveFile(file, flags.identity, io), breakdown);
     if (flags.format !== 'pretty' && flags.format !== 'json') {
       throw new CommandFailure(`Error outputting enhanced snapshot data: Unknown format: ${flags.format}`);
     }
@@ -64,8 +75,8 @@ Usage: {program} snapshot decode FILE
 
       $ {program} snapshot decode backup.snap
 `,
-  flags: {},
-  run: async ({ args, io }) => {
+  flags: { identity: identityFlag },
+  run: async ({ flags, args, io }) => {
     const file = fileArgument(args);
     const path = resolve(io.cwd, file);
     const printRecords = async (state: AsyncIterable<Uint8Array>, isConsul: boolean): Promise<void> => {
@@ -81,7 +92,7 @@ Usage: {program} snapshot decode FILE
       printHeader(meta);
       await withErrorPrefix(EXTRACTING, () => printRecords(createReadStream(path), isConsulState(head)));
     } else {
-      const archive = await openArchiveFile(path, file);
+      const archive = await openArchiveFile(file, flags.identity, io);
       printHeader((await checkArchive(archive)).meta);
       await withErrorPrefix(EXTRACTING, () => consumeArchive(archive(), systemClock, printRecords));
     }
@@ -95,9 +106,7 @@ export function formatBytes(bytes: number): string {
   return `${(bytes / 1024 ** step).toFixed(1).replace(/\.0$/, '')}${UNITS[step]}`;
 }
 
-async function inspect(path: string, file: string, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
-  if (isRawState(path)) return inspectRaw(path, breakdown);
-  const archive = await openArchiveFile(path, file);
+async function inspect(archive: ArchiveFile, breakdown: KeyBreakdown | undefined): Promise<Inspection> {
   const { meta, result } = await withErrorPrefix('Error reading snapshot', () =>
     inspectArchive(archive(), systemClock, (state) => readStatistics(state, breakdown)),
   );

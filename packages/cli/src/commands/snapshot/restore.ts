@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { LictorError } from '@lictor/protocol/internal';
 import { openArchive, type PlannedChanges, planRestore, type RestorePlan, StateStore } from '@lictor/server/internal';
@@ -6,7 +5,7 @@ import { CommandFailure, defineApiCommand, withErrorPrefix } from '../../framewo
 import { booleanFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
-import { type ArchiveFile, checkArchive, fileArgument, openArchiveFile } from '../../snapshot/load.ts';
+import { type ArchiveFile, checkArchive, fileArgument, identityFlag, openArchiveFile } from '../../snapshot/load.ts';
 import { tabulate } from '../../text/columns.ts';
 
 const SHOWN_NAMES = 10;
@@ -32,6 +31,7 @@ Usage: {program} snapshot restore [options] FILE
 `,
   flags: {
     ...serverFlags,
+    identity: identityFlag,
     plan: booleanFlag('Show what would be added, changed and removed, and write nothing.'),
     all: booleanFlag(`Use with -plan: show every name. Default: ${SHOWN_NAMES} for each kind of change.`),
   },
@@ -39,7 +39,7 @@ Usage: {program} snapshot restore [options] FILE
     if (flags.all && !flags.plan) throw new CommandFailure('-all can be used only with -plan');
     const file = fileArgument(args);
     const { snapshot } = client();
-    const archive = await openArchiveFile(resolve(io.cwd, file), file);
+    const archive = await openArchiveFile(file, flags.identity, io);
     if (flags.plan) {
       // The plan compares with a snapshot of the cluster, so no server of any version can take it for a restore.
       const running = await withErrorPrefix('Error reading the state of the cluster', () => snapshot.save(consistencyOf(flags)));

@@ -4,9 +4,9 @@ import { parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { systemClock } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
-import { verifyArchive } from '@lictor/server/internal';
+import { createArchiveCipher, verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
-import { stringFlag } from '../../framework/flags.ts';
+import { listFlag, stringFlag } from '../../framework/flags.ts';
 import { consistencyOf, serverFlags } from '../../framework/http-flags.ts';
 import { print } from '../../framework/io.ts';
 import { fileArgument } from '../../snapshot/load.ts';
@@ -24,9 +24,15 @@ Usage: {program} snapshot save [options] FILE
 
       $ {program} snapshot save backup.snap
       $ {program} snapshot save -stale backup.snap
+      $ {program} snapshot save -encrypt-to=age1... backup.snap.age
 `,
-  flags: { ...serverFlags, 'append-filename': stringFlag('Add these parts to the file name, separated by commas: version, dc.') },
+  flags: {
+    ...serverFlags,
+    'append-filename': stringFlag('Add these parts to the file name, separated by commas: version, dc.'),
+    'encrypt-to': listFlag('Encrypt the snapshot to this age public key. Repeat the flag for more keys.', 'key'),
+  },
   run: async ({ flags, args, io, client }) => {
+    const cipher = await withErrorPrefix('Error in -encrypt-to', () => createArchiveCipher(flags['encrypt-to'], systemClock));
     const connected = client();
     const file = await nameFile(fileArgument(args), flags['append-filename'], connected);
     const path = resolve(io.cwd, file);
@@ -34,9 +40,11 @@ Usage: {program} snapshot save [options] FILE
     const { body, meta } = await withErrorPrefix('Error saving snapshot', () => connected.snapshot.save(consistencyOf(flags)));
     try {
       await withErrorPrefix('Error writing unverified snapshot file', () =>
-        pipeline(body, createWriteStream(unverified, { mode: OWNER_ONLY, flush: true })),
+        pipeline(cipher.encrypt(body), createWriteStream(unverified, { mode: OWNER_ONLY, flush: true })),
       );
-      await withErrorPrefix('Error verifying snapshot file', () => verifyArchive(createReadStream(unverified), systemClock));
+      await withErrorPrefix('Error verifying snapshot file', () =>
+        verifyArchive(cipher.decrypt(createReadStream(unverified)), systemClock),
+      );
       await withErrorPrefix(`Error renaming ${JSON.stringify(`${file}.unverified`)} to ${JSON.stringify(file)}`, () =>
         rename(unverified, path),
       );
