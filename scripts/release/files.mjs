@@ -1,11 +1,12 @@
 // The content of an artifact is a list of `{ path, source }`: a file's path in the artifact, and on this machine. Owners, times and the
 // umask of this machine never reach an artifact.
-import { createWriteStream, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createReadStream, createWriteStream, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGzip } from 'node:zlib';
+import { createGunzip, createGzip } from 'node:zlib';
 import { ROOT } from '../lib/runtime.mjs';
 
 const tar = createRequire(join(ROOT, 'packages', 'cli', 'package.json'))('tar-stream');
@@ -47,6 +48,18 @@ export function writeTarball(target, files, mtime) {
   for (const { path, source } of files) pack.entry({ name: path, mode: modeOf(path), uid: 0, gid: 0, mtime }, readFileSync(source));
   pack.finalize();
   return writeGzip(target, pack);
+}
+
+/** Copies an npm tarball, and replaces its manifest with what `change` returns for it. */
+export async function copyPackage(source, target, change) {
+  const pack = tar.pack();
+  for await (const entry of createReadStream(source).pipe(createGunzip()).pipe(tar.extract())) {
+    const content = await buffer(entry);
+    const isManifest = entry.header.name === 'package/package.json';
+    pack.entry({ ...entry.header }, isManifest ? JSON.stringify(change(JSON.parse(content.toString())), null, 2) : content);
+  }
+  pack.finalize();
+  await writeGzip(target, pack);
 }
 
 export function writeGzip(target, stream) {

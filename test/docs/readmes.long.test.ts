@@ -1,7 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commandTable } from '@lictor/cli';
 import { findCommand, type LiveAgent, run as runCli, startLiveAgent } from '@lictor/cli/internal/testing';
+import { volume } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT, run } from '../support/process.ts';
 
@@ -9,12 +11,14 @@ import { ROOT, run } from '../support/process.ts';
 interface Example {
   /** Matches the output. */
   readonly prints: RegExp;
+  /** The output of each further example, in order. */
+  readonly further?: readonly string[];
   /** The package in whose folder it runs, if its own does not have the needed dependencies. */
   readonly from?: string;
 }
 
 const EXAMPLES: Readonly<Record<string, Example>> = {
-  agent: { prints: /^http:\/\/127\.0\.0\.1:9500\n$/ },
+  agent: { prints: /^http:\/\/127\.0\.0\.1:9500\n$/, further: ['hello, web 3\n'] },
   api: { prints: /^ENOTFOUND\n$/ },
   config: { prints: /^dc1 8500\n$/ },
   'client-agent': { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web\n$/, from: 'cli' },
@@ -24,9 +28,9 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   pki: { prints: /^spiffe:\/\/[0-9a-f-]{36}\.consul\/ns\/default\/dc\/dc1\/svc\/web serial 08\n$/ },
   protocol: { prints: /^web 8080\n404 unknown service ID: web\n$/ },
   proxy: { prints: /^127\.0\.0\.1:9191 now reaches socat, as web\n$/ },
-  sdk: { prints: /^hello\n(?:\[\]\n)*\[ '10\.0\.0\.1:8080' \]\n$/ },
+  sdk: { prints: /^hello\n(?:\[\]\n)*\[ '10\.0\.0\.1:8080' \]\n$/, further: ['done\n'] },
   server: { prints: /^hello true\n$/ },
-  testing: { prints: /^hello from echo\n\n$/ },
+  testing: { prints: /^hello from echo\n\n$/, further: ['v2\n', 'undefined\n', ''] },
 };
 /** Packages that are commands. Their examples are shell blocks, which are tested below and in packages/bench, packages/conformance and packages/sim. */
 const COMMANDS = new Set(['bench', 'cli', 'conformance', 'sim']);
@@ -78,6 +82,54 @@ describe('the README of', () => {
     const args = ['--conditions=lictor-source', 'packages/bench/src/main.ts', '--rounds=1', '--only=no-such-row'];
     const { code, stdout } = await run(process.execPath, args, { cwd: ROOT });
     expect([code, stdout]).toEqual([0, expect.stringContaining('| measurement | Lictor |')]);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('installed into an empty project, and on the oldest Node that it supports,', () => {
+  const manifestOf = (name: string) => JSON.parse(readFileSync(join(ROOT, name, 'package.json'), 'utf8'));
+  const { packageManager, devDependencies } = manifestOf('.');
+  const INSTALLERS = { pnpm: ['npx', '--yes', packageManager, 'add'], npm: ['npm', 'install', '--no-audit'] };
+  const installations = ['sdk', 'proxy', 'server', 'client-agent', 'agent', 'testing', 'cli'].flatMap((name) =>
+    Object.entries(INSTALLERS).map(([manager, install]) => ({ name, manager, install })),
+  );
+  let folder: string;
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), 'lictor-alone-'));
+    return () => rmSync(folder, { recursive: true, force: true });
+  });
+
+  async function succeed([command = '', ...args]: readonly string[], cwd: string): Promise<string> {
+    const { code, stdout, stderr } = await run(command, args, { cwd, env: { CONSUL_HTTP_ADDR: agent.address } });
+    expect(code, `${command} ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
+    return stdout;
+  }
+
+  it.each(installations.slice(0, volume(1, installations.length)))('$name works with $manager', async ({ name, manager, install }) => {
+    const [vendor, project] = [join(folder, name), mkdtempSync(join(folder, manager))];
+    const wanted = /npm run tarballs -- \S+ ([a-z -]+)/.exec(readme(name))?.[1]?.split(' ') ?? [name];
+    if (!existsSync(vendor)) await succeed([process.execPath, 'scripts/pack.mjs', vendor, ...wanted], ROOT);
+    writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
+    const oldest = `${manifestOf(`packages/${name}`).engines.node.slice('>='.length)}.0.0`.split('.', 3).join('.');
+    const tools = [`oldest-node@npm:node-linux-${process.arch}@${oldest}`, `@types/node@${devDependencies['@types/node']}`];
+    if (name === 'testing') tools.push(`testcontainers@${manifestOf('packages/testing').devDependencies.testcontainers}`);
+    await succeed([...install, '--ignore-scripts', ...globSync(join(vendor, '*.tgz')), ...tools], project);
+    const node = join(project, 'node_modules/oldest-node/bin/node');
+    if (name === 'cli') {
+      const path = `PATH=${join(node, '..')}:/usr/bin:/bin`;
+      return expect(await succeed(['env', path, 'node_modules/.bin/lictor', 'members'], project)).toContain('alive');
+    }
+
+    const examples = blocks(readme(name), 'ts').map((code, at) => ({ code, file: `example-${at}.ts` }));
+    for (const { code, file } of examples) writeFileSync(join(project, file), code);
+    const strict = ['--noEmit', '--strict', '--target', 'es2024', '--module', 'nodenext', '--types', 'node'];
+    await succeed([join(ROOT, 'node_modules/.bin/tsc'), ...strict, ...examples.map(({ file }) => file)], project);
+    const { prints, further = [] } = EXAMPLES[name]!;
+    for (const round of ['first run', 'second run']) {
+      const printed: string[] = [];
+      // The examples with containers need an image, so test/compose runs them.
+      for (const { code, file } of examples) if (!code.includes('/containers')) printed.push(await succeed([node, file], project));
+      expect(printed, round).toEqual([expect.stringMatching(prints), ...further]);
+    }
   });
 });
 
