@@ -5,7 +5,8 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 tag=${1:-lictor:dev}
 cli=$root/packages/cli
-[ -e "$cli/dist/bundle/lictor.cjs" ] || "$root/node_modules/.bin/node" "$root/scripts/bundle.mjs"
+# This installs and bundles only what is missing or outdated.
+node "$root/scripts/prepare.mjs" >&2
 
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT

@@ -2,7 +2,7 @@ import type { LictorClient } from '@lictor/sdk';
 import { LictorCluster, type StartedLictorCluster, type StartedLictorContainer } from '@lictor/testing/containers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../support/process.ts';
-import { prepareImage } from './support/engine.ts';
+import { must, prepareImage } from './support/engine.ts';
 
 /** All tests use the same cluster, and each test leaves all agents running. */
 const TIMEOUT_MS = 120_000;
@@ -84,7 +84,13 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
       { timeoutMs: TIMEOUT_MS },
     );
     expect(after.cache).toBe('HIT');
-    // The container engine assigns addresses in the order of starting, so the servers come back with different ones.
+    // Without fixed addresses, servers that start in another order come back with each other's.
+    const network = cluster.network.getName();
+    const addresses = cluster.servers.map((server) => server.getIpAddress(network));
+    for (const server of cluster.servers) {
+      must('docker', ['network', 'disconnect', network, server.getId()]);
+      must('docker', ['network', 'connect', `--ip=${addresses.pop()}`, network, server.getId()]);
+    }
     await Promise.all(cluster.servers.toReversed().map((server) => server.revive()));
     await until(() => write('again'), 'a write', { timeoutMs: TIMEOUT_MS });
     await cluster.leader();

@@ -11,6 +11,10 @@ describe.skipIf(skipped)('the README of testing', () => {
     const folder = join(ROOT, 'packages/testing');
     const [, input = ''] = /^## In containers$.*?^```ts\n(.*?)^```$/ms.exec(readFileSync(join(folder, 'README.md'), 'utf8')) ?? [];
     const args = ['--conditions=lictor-source', '--input-type=module-typescript', '--disable-warning=ExperimentalWarning'];
-    expect(await run(process.execPath, args, { input, cwd: folder })).toMatchObject({ code: 0, stdout: 'hello\n' });
+    expect(await run(process.execPath, args, { input, cwd: folder, timeoutMs: 600_000 })).toEqual({
+      code: 0,
+      stdout: '403\n200\n503\n200\n',
+      stderr: expect.any(String),
+    });
   });
 });

@@ -2,14 +2,15 @@ import { ApiError, type LictorClient } from '@lictor/sdk';
 
 /**
  * Whether the node of the client's agent is in the catalog with a passing `serfHealth`. The leader adds it some time after the election.
- * A client whose token may not read the agent or the node cannot tell, and does not make its caller wait.
+ * A client whose token may not read the agent or the node cannot tell, and does not make its caller wait. A management token is
+ * denied only until the first leader has created it.
  */
-export async function isInCatalog(client: LictorClient): Promise<boolean> {
+export async function isInCatalog(client: LictorClient, hasManagementToken = false): Promise<boolean> {
   try {
     const { value: checks } = await client.health.node((await client.agent.self()).Config.NodeName);
     return checks.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'passing');
   } catch (error) {
-    return error instanceof ApiError && error.status === 403;
+    return !hasManagementToken && error instanceof ApiError && error.status === 403;
   }
 }
 

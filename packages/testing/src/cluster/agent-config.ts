@@ -59,12 +59,3 @@ export function agentConfig({ name, dataDir, ports, expect, joins }: AgentPlan, 
     }
     ${settings}`;
 }
-
-/** Enables ACLs with default deny. The agents use the management token for their own calls, so that they work from their start. */
-export function aclConfig(managementToken: string): string {
-  return `acl {
-    enabled = true
-    default_policy = "deny"
-    tokens { initial_management = "${managementToken}" agent = "${managementToken}" }
-  }`;
-}

@@ -3,6 +3,7 @@ import { type Clock, silentLogger, silentMetrics } from '@lictor/base';
 import { freePort, systemRandom } from '@lictor/base/system';
 import { type ControlPlane, createAgentControlPlane, createProxy, type Proxy } from '@lictor/proxy/internal';
 import { createClient, type LictorClient } from '@lictor/sdk';
+import { type ServiceProtocol, setProtocol } from '../settings.ts';
 
 /** Timing for servers on one machine: they find each other at once and elect a leader within a fraction of a second. */
 export const QUICK_TIMING: ServerTiming = {
@@ -28,7 +29,7 @@ export interface ServiceDefinition {
   /** The instance's share of the calls while its checks pass and while one warns. Default: 1 for each. */
   readonly weights?: { readonly passing: number; readonly warning?: number };
   /** The protocol to write to the service's `service-defaults` entry, whose other fields stay. Default: the entry is left as it is. */
-  readonly protocol?: 'tcp' | 'http' | 'http2' | 'grpc';
+  readonly protocol?: ServiceProtocol;
   /** The services that the program calls. Each gets a free local port. Default: none. */
   readonly upstreams?: readonly string[];
   /** The token of the registration and of the sidecar. Default: that of the agent's `client`. */
@@ -219,9 +220,4 @@ export class TestAgent {
 export function createSidecar(id: string, controlPlane: ControlPlane, clock: Clock): Proxy {
   const deps = { controlPlane, clock, random: systemRandom, logger: silentLogger, metrics: silentMetrics };
   return createProxy({ source: { kind: 'agent', proxyId: `${id}-sidecar-proxy` }, drainTimeoutMs: 0 }, deps);
-}
-
-async function setProtocol(client: LictorClient, Name: string, Protocol: NonNullable<ServiceDefinition['protocol']>): Promise<void> {
-  const { value: entry } = await client.config.find('service-defaults', Name);
-  await client.config.write({ ...entry, Kind: 'service-defaults', Name, Protocol });
 }

@@ -4,7 +4,7 @@ import { defaultImage } from './lictor-container.ts';
 
 describe('the options of a cluster in containers', () => {
   it('are three servers, no client agent and TLS by default', () => {
-    expect(completeOptions({})).toEqual({ servers: 3, clients: 0, datacenter: 'dc1', tls: true, config: {} });
+    expect(completeOptions({})).toEqual({ servers: 3, clients: 0, datacenter: 'dc1', tls: true, acl: false, config: {} });
   });
 
   it.each<[ClusterOptions, string]>([

@@ -9,6 +9,8 @@ export interface ClusterOptions {
   readonly datacenter?: string;
   /** Whether agents use mutual TLS between each other. Gossip is always encrypted. Default true. */
   readonly tls?: boolean;
+  /** With true, ACLs and intentions deny by default, and `client()` and `lictor()` use `cluster.managementToken`. Default false. */
+  readonly acl?: boolean;
   /** Additional configuration of every agent, which takes precedence. Default: none. */
   readonly config?: Readonly<Record<string, unknown>>;
 }
@@ -20,10 +22,10 @@ const MAX_CLIENTS = 100;
 
 /** Adds the defaults. @throws RangeError for an invalid number of agents */
 export function completeOptions(options: ClusterOptions): CompleteClusterOptions {
-  const { servers = 3, clients = 0, datacenter = 'dc1', tls = true, config = {}, image } = options;
+  const { servers = 3, clients = 0, datacenter = 'dc1', tls = true, acl = false, config = {}, image } = options;
   requireCount('servers', servers, 1, MAX_SERVERS);
   requireCount('clients', clients, 0, MAX_CLIENTS);
-  return { servers, clients, datacenter, tls, config, ...(image !== undefined && { image }) };
+  return { servers, clients, datacenter, tls, acl, config, ...(image !== undefined && { image }) };
 }
 
 function requireCount(name: string, count: number, least: number, most: number): void {

@@ -1,33 +1,47 @@
+import { randomUUID } from 'node:crypto';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import type { StartedNetwork } from 'testcontainers';
 import { type AgentTls, type AgentTlsIssuer, createAgentTlsIssuer, createGossipKey } from '../credentials.ts';
+import { aclConfig } from '../settings.ts';
 import { type ClusterOptions, type CompleteClusterOptions, completeOptions } from './cluster-options.ts';
-import { LictorContainer } from './lictor-container.ts';
+import { CONFIG_DIR, LictorContainer } from './lictor-container.ts';
+import { type ClusterNetwork, startNetwork } from './network.ts';
 import { StartedLictorCluster } from './started-lictor-cluster.ts';
 import type { StartedLictorContainer } from './started-lictor-container.ts';
-import { Network } from './testcontainers.ts';
 
 const TLS_DIR = '/lictor/tls';
+
+/** An agent with a fixed address in its cluster's network. */
+class Member extends LictorContainer {
+  constructor(image: string | undefined, { network, nextAddress }: ClusterNetwork) {
+    super(image);
+    this.withNetwork(network);
+    this.createOpts.NetworkingConfig = { EndpointsConfig: { [network.getName()]: { IPAMConfig: { IPv4Address: nextAddress() } } } };
+  }
+}
 
 /** Servers and client agents in containers on a network of their own, with encrypted gossip and mutual TLS. */
 export class LictorCluster {
   readonly #options: CompleteClusterOptions;
+  readonly #token: string | undefined;
 
   /** @throws RangeError */
   constructor(options: ClusterOptions = {}) {
     this.#options = completeOptions(options);
+    this.#token = this.#options.acl ? randomUUID() : undefined;
   }
 
   /** Starts the cluster. Resolves when every agent knows a leader and is in the catalog. If one agent fails to start, the others are stopped. */
   async start(): Promise<StartedLictorCluster> {
-    const network = await new Network().start();
-    const settled = await Promise.allSettled(await this.#containers(network).then((made) => made.map((container) => container.start())));
+    const subnet = await startNetwork();
+    const { network } = subnet;
+    const settled = await Promise.allSettled(await this.#containers(subnet).then((made) => made.map((container) => container.start())));
     const started = settled.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
     const failed = settled.find((result) => result.status === 'rejected');
     try {
       if (failed !== undefined) throw failed.reason;
       const { servers } = this.#options;
-      const cluster = new StartedLictorCluster(network, started.slice(0, servers), started.slice(servers));
+      const cluster = new StartedLictorCluster(network, started.slice(0, servers), started.slice(servers), this.#token);
       await cluster.nodesAreHealthy();
       return cluster;
     } catch (thrown) {
@@ -36,36 +50,37 @@ export class LictorCluster {
     }
   }
 
-  async #containers(network: StartedNetwork): Promise<LictorContainer[]> {
+  async #containers(subnet: ClusterNetwork): Promise<LictorContainer[]> {
     const { servers, clients, datacenter, tls } = this.#options;
     const serverNames = names('server', servers);
     const issuer = tls ? await createAgentTlsIssuer({ clock: systemClock, random: systemRandom }, { datacenter }) : undefined;
     const common = {
       datacenter,
       encrypt: createGossipKey(systemRandom),
-      retry_join: serverNames.map((name) => nameOf(network, name)),
+      retry_join: serverNames.map((name) => nameOf(subnet.network, name)),
       retry_interval: '1s',
     };
     const serverConfig = { ...common, server: true, bootstrap_expect: servers, performance: { raft_multiplier: 1 } };
     return Promise.all([
-      ...serverNames.map((name) => this.#container(name, network, serverConfig, issuer?.server())),
-      ...names('client', clients).map((name) => this.#container(name, network, { ...common, server: false }, issuer?.client(name))),
+      ...serverNames.map((name) => this.#container(name, subnet, serverConfig, issuer?.server())),
+      ...names('client', clients).map((name) => this.#container(name, subnet, { ...common, server: false }, issuer?.client(name))),
     ]);
   }
 
   async #container(
     name: string,
-    network: StartedNetwork,
+    subnet: ClusterNetwork,
     config: Readonly<Record<string, unknown>>,
     tls: ReturnType<AgentTlsIssuer['server']> | undefined,
   ): Promise<LictorContainer> {
-    const container = new LictorContainer(this.#options.image)
+    const container = new Member(this.#options.image, subnet)
       .withAgentFlags(`-node=${name}`)
       .withHostname(name)
-      .withNetwork(network)
-      .withName(nameOf(network, name))
+      .withName(nameOf(subnet.network, name))
       .withConfig(config);
     if (tls !== undefined) addTls(container, await tls);
+    // The file's name sorts first, so that the option `config` takes precedence.
+    if (this.#token !== undefined) container.withToken(this.#token).withSecretFile(`${CONFIG_DIR}/000-acl.hcl`, aclConfig(this.#token));
     return container.withConfig(this.#options.config);
   }
 }

@@ -1,14 +1,13 @@
 import { StartedLictorContainer } from './started-lictor-container.ts';
-import { GenericContainer, Wait } from './testcontainers.ts';
+import { GenericContainer, getContainerRuntimeClient, Wait } from './testcontainers.ts';
 
 /** The name that docker/build.sh gives to the image by default. */
 const DEFAULT_IMAGE = 'lictor:dev';
 
 export const HTTP_PORT = 8500;
-const CONFIG_DIR = '/lictor/config';
-/** The interval of the readiness check. It is shorter than testcontainers' default of a second, so that a cluster starts sooner. */
-const POLL_MS = 200;
-const STARTUP_TIMEOUT_MS = 60_000;
+export const CONFIG_DIR = '/lictor/config';
+/** The first server of a cluster also waits for the others' containers, which start slowly on a busy machine. */
+const STARTUP_TIMEOUT_MS = 120_000;
 
 /**
  * An agent in a container. By default it is a development server (`-dev`); `withAgentFlags` changes that. It has all methods of testcontainers'
@@ -17,6 +16,7 @@ const STARTUP_TIMEOUT_MS = 60_000;
 export class LictorContainer extends GenericContainer {
   #flags: readonly string[] = ['-dev'];
   #configs = 0;
+  #token: string | undefined;
 
   constructor(image: string = defaultImage()) {
     super(image);
@@ -24,7 +24,6 @@ export class LictorContainer extends GenericContainer {
       .withStartupTimeout(STARTUP_TIMEOUT_MS)
       .withWaitStrategy(
         Wait.forHttp('/v1/status/leader', HTTP_PORT, { abortOnContainerExit: true })
-          .withReadTimeout(POLL_MS)
           .forStatusCode(200)
           .forResponsePredicate((leader) => leader.length > '""'.length),
       );
@@ -42,14 +41,24 @@ export class LictorContainer extends GenericContainer {
     return this.withSecretFile(`${CONFIG_DIR}/${name}`, JSON.stringify(config));
   }
 
+  /** Sets the ACL token that `client()` and `lictor()` of the started container use. */
+  withToken(token: string): this {
+    this.#token = token;
+    return this.withEnvironment({ CONSUL_HTTP_TOKEN: token });
+  }
+
   /** Adds a file. Every user in the container can read it, so that the agent can. */
   withSecretFile(path: string, content: string): this {
     return this.withCopyContentToContainer([{ content, target: path, mode: 0o444 }]);
   }
 
   override async start(): Promise<StartedLictorContainer> {
+    // No registry has the default image, so testcontainers must not try to pull it.
+    if (this.imageName.string === DEFAULT_IMAGE && !(await (await getContainerRuntimeClient()).image.exists(this.imageName))) {
+      throw new Error(`the image ${DEFAULT_IMAGE} does not exist: run docker/build.sh in a clone of Lictor, or set LICTOR_IMAGE`);
+    }
     this.withCommand(['agent', '-client=0.0.0.0', ...this.#flags]);
-    return new StartedLictorContainer(await super.start(), HTTP_PORT);
+    return new StartedLictorContainer(await super.start(), HTTP_PORT, this.#token);
   }
 }
 

@@ -6,11 +6,13 @@ import { AbstractStartedContainer, getContainerRuntimeClient } from './testconta
 /** A running agent, which can be killed, paused and started again. */
 export class StartedLictorContainer extends AbstractStartedContainer {
   readonly #httpPort: number;
+  readonly #token: string | undefined;
   #mappedPort: number;
 
-  constructor(started: StartedTestContainer, httpPort: number) {
+  constructor(started: StartedTestContainer, httpPort: number, token?: string) {
     super(started);
     this.#httpPort = httpPort;
+    this.#token = token;
     this.#mappedPort = started.getMappedPort(httpPort);
   }
 
@@ -21,7 +23,7 @@ export class StartedLictorContainer extends AbstractStartedContainer {
 
   /** Creates a client for this agent's API. The caller must close it. */
   client(config: Omit<ClientConfig, 'address'> = {}): LictorClient {
-    return createClient({ ...config, address: this.address });
+    return createClient({ ...(this.#token !== undefined && { token: this.#token }), ...config, address: this.address });
   }
 
   /** Runs `lictor ARGS` in the container and returns its output. @throws Error with the output when it fails */

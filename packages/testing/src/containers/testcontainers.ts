@@ -10,4 +10,4 @@ async function load(): Promise<typeof import('testcontainers')> {
   }
 }
 
-export const { AbstractStartedContainer, GenericContainer, getContainerRuntimeClient, Network, Wait } = await load();
+export const { AbstractStartedContainer, GenericContainer, getContainerRuntimeClient, Network, StartedNetwork, Wait } = await load();
