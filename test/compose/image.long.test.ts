@@ -106,8 +106,9 @@ describe.skipIf(skipped)('the image', () => {
     const plain = run([], 'agent', '-dev');
     const graceful = run([], 'agent', '-dev', '-hcl', 'leave_on_terminate = true');
     await Promise.all([leaderOf(plain), leaderOf(graceful)]);
-    docker('kill', '-s', 'HUP', plain);
+    for (const signal of ['USR1', 'USR2', 'HUP']) docker('kill', '-s', signal, plain);
     await until(async () => docker('logs', plain).includes('hangup'), 'a reload');
+    expect(spawnSync('docker', ['logs', plain], { encoding: 'utf8' }).stderr).not.toContain('Debugger');
     docker('stop', '-t', '20', plain, graceful);
     const codeOf = (id: string): string => docker('inspect', '-f', '{{.State.ExitCode}}', id);
     // The code would be 137 if Docker had killed the container after 20 s.
