@@ -84,8 +84,11 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
   it("renews the servers' certificates without a restart", async () => {
     const stateOf = () => machines.run('s2', 'systemctl show --property=MainPID lictor; cksum /etc/lictor.d/cert.pem').then(linesOf);
     const [pid, certificate] = await stateOf();
+    // Log rotation sends this signal, which must neither end the agent nor open Node's debugger.
+    await machines.run('s2', `kill -USR1 ${pid?.replace('MainPID=', '')}`);
     await paste(blocksOf(GUIDE, 'Renew the certificates')[0]);
     expect(await stateOf()).toEqual([pid, expect.not.stringContaining(certificate ?? '')]);
+    expect(await machines.run('s2', 'journalctl --unit=lictor')).not.toContain('Debugger');
   });
 
   it('loses two servers for good, and recovers with all data while calls go on', async () => {
