@@ -98,8 +98,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'answers every read from its own state',
     file: 'server/src/forward/forwarder.ts',
-    find: "if (query?.consistency !== 'stale') return false;",
-    replace: "if (query?.consistency === 'consistent') return false;",
+    find: 'const rules = rulesOf(method);',
+    replace: "const rules = rulesOf(method); if (options.query) options = { ...options, query: { ...options.query, consistency: 'stale' } };",
   },
   {
     name: 'reports a write as refused whose outcome is unknown',
