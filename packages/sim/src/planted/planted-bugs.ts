@@ -99,7 +99,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'answers every read from its own state',
     file: 'server/src/forward/forwarder.ts',
     find: 'const rules = rulesOf(method);',
-    replace: "const rules = rulesOf(method); if (options.query) options = { ...options, query: { ...options.query, consistency: 'stale' } };",
+    replace:
+      "const rules = rulesOf(method); if (options.query) options = { ...options, query: { ...options.query, consistency: 'stale' } };",
   },
   {
     name: 'reports a write as refused whose outcome is unknown',

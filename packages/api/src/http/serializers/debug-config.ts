@@ -198,7 +198,7 @@ function caConfigJson({ caProvider, caConfig }: RuntimeConfig['connect']): unkno
 function hideSecrets(value: unknown, key = ''): unknown {
   const isSecret = SECRET_LOGIN_PARAMS.some((name) => foldKey(name) === foldKey(key)) || (SECRET_KEY.test(key) && !PUBLIC_KEY.test(key));
   if (value instanceof Secret || (isSecret && value !== '' && value !== null)) return HIDDEN;
-  if (typeof value === 'string') return hideUrlPassword(value);
+  if (typeof value === 'string') return value.includes('PRIVATE KEY-----') ? HIDDEN : hideUrlPassword(value);
   if (Array.isArray(value)) return value.map((item) => hideSecrets(item));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, hideSecrets(item, name)]));

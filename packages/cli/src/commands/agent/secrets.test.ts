@@ -120,6 +120,12 @@ describe('secrets in files', { timeout: 60_000 }, () => {
     await expect.poll(() => agent.get('catalog/services'), SOON).toMatch(/"web".*"web-sidecar-proxy"/s);
   });
 
+  it('are hidden when the text of a certificate also contains a private key', async () => {
+    const pem = JSON.stringify('-----BEGIN EC PRIVATE KEY-----\nhush\n-----END EC PRIVATE KEY-----');
+    const agent = await start(`connect { enabled = false ca_config { root_cert = ${pem} } }`);
+    expect(await agent.get('agent/self')).toMatch(/"root_?cert": ?"[^"]*hidden/i);
+  });
+
   it('stay in force when a reload cannot read one of them', async () => {
     write('recovery', 'first');
     write('dns', 'first');

@@ -78,6 +78,13 @@ describe("the agent's own routes", () => {
     expect(JSON.parse((await waiting).text)).toMatchObject([{ Name: 'deploy' }]);
   });
 
+  it("keep a service's token from replacing a server's own instance", async () => {
+    const { agent, createToken } = await startAclCluster({ clients: 0 });
+    const { secret } = await createToken(serviceRules('write', 'web'));
+    expect((await ask(agent, secret, 'PUT agent/service/register', { Name: 'web', ID: 'Consul' })).status).toBe(403);
+    expect((await ask(agent, secret, 'PUT agent/service/register', { Name: 'web', ID: 'web' })).status).toBe(200);
+  });
+
   it('accept a permission at once that they have just refused', async () => {
     const { agent, createToken } = await startAclCluster();
     const token = await createToken(READ_NODES);

@@ -19,6 +19,8 @@ const MAINTENANCE_PREFIX = serviceMaintenanceId('');
 export function requireServiceRegistration(authorizer: Authorizer, { service, checks }: NormalisedService, local: Registrations): void {
   requireAccess(authorizer, 'service', service.Service, 'write');
   for (const replaced of withIds(local.services.list(), [service.ID])) requireAccess(authorizer, 'service', replaced.Service, 'write');
+  // A server's own instance is only in the catalog, where this registration would replace it with the agent's token.
+  if (local.config().server && foldName(service.ID) === 'consul') requireAccess(authorizer, 'service', 'consul', 'write');
   if (service.Kind === 'connect-proxy') requireAccess(authorizer, 'service', service.Proxy.DestinationServiceName, 'write');
   const checkIds = assignCheckIds(service, checks).map(({ CheckID }) => CheckID);
   requireCheckIds(authorizer, checkIds, local);
