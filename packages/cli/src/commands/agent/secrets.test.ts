@@ -121,8 +121,10 @@ describe('secrets in files', { timeout: 60_000 }, () => {
   });
 
   it('are hidden when the text of a certificate also contains a private key', async () => {
-    const pem = JSON.stringify('-----BEGIN EC PRIVATE KEY-----\nhush\n-----END EC PRIVATE KEY-----');
-    const agent = await start(`connect { enabled = false ca_config { root_cert = ${pem} } }`);
+    await run('tls ca create', { cwd: folder });
+    const [certificate, key] = ['ca', 'ca-key'].map((name) => readFileSync(join(folder, `consul-agent-${name}.pem`), 'utf8'));
+    const settings = `root_cert = ${JSON.stringify(`${certificate}${key}`)} private_key = ${JSON.stringify(key)}`;
+    const agent = await start(`connect { enabled = false ca_config { ${settings} } }`);
     expect(await agent.get('agent/self')).toMatch(/"root_?cert": ?"[^"]*hidden/i);
   });
 
