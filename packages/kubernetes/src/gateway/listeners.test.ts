@@ -148,6 +148,11 @@ describe('a listener is refused', () => {
     expect(own.problemsOf('GatewayPolicy', 'shop/p')).toEqual([expect.stringContaining('UnsupportedValue spec.default.jwt')]);
     expect(own.problemsOf('GatewayPolicy', 'bank/p')).toEqual([expect.stringContaining('Invalid spec.targetRef')]);
   });
+
+  it.each([{ kind: 'Gateway', sectionName: '' }, { kind: '' }, {}])('when a policy demands a JWT of its Gateway with %j', (target) => {
+    const spec = { targetRef: { name: 'edge', ...target }, default: { jwt: { providers: [{ name: 'okta' }] } } };
+    expect(portsOf(world({}, { port: 81 }).add('GatewayPolicy', 'shop/p', { spec })) ?? []).toEqual([]);
+  });
 });
 
 describe('the kinds of routes', () => {

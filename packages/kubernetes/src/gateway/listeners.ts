@@ -100,7 +100,7 @@ export function sharesTls({ settings }: View, { protocol }: Listener): boolean {
 /** Returns a problem when a policy names something other than a Gateway of its own namespace. */
 export function findForeignTarget(policy: GatewayPolicy): Problem | undefined {
   const { kind, namespace } = policy.spec?.targetRef ?? {};
-  const isOwn = kind === 'Gateway' && (!namespace || namespace === namespaceOf(policy));
+  const isOwn = (!kind || kind === 'Gateway') && (!namespace || namespace === namespaceOf(policy));
   return isOwn ? undefined : new Problem('Invalid', 'spec.targetRef', 'the target must be a Gateway in the namespace of the policy');
 }
 
@@ -130,8 +130,9 @@ function findOtherOptions(spec: Listener, gateway: Gateway, field: string): Prob
 
 function findPolicyDemand({ objects }: View, gateway: Gateway, spec: Listener, field: string): Problem | undefined {
   const policy = objects.GatewayPolicy.list(namespaceOf(gateway)).find((each) => {
-    const { name, sectionName = spec.name } = each.spec?.targetRef ?? {};
-    return name === gateway.metadata.name && sectionName === spec.name && !findForeignTarget(each) && findJwtDemand(each);
+    const { name, sectionName } = each.spec?.targetRef ?? {};
+    const isTarget = name === gateway.metadata.name && (!sectionName || sectionName === spec.name);
+    return isTarget && !findForeignTarget(each) && findJwtDemand(each);
   });
   return policy && unsupported(field, `the GatewayPolicy ${policy.metadata.name} applies, and ${JWT_UNSUPPORTED}`);
 }
