@@ -17,6 +17,7 @@ import { createTextLogger } from '@lictor/proxy/internal';
 import { CommandFailure, defineApiCommand, defineCommand, withErrorPrefix } from '../../framework/command.ts';
 import { booleanFlag, stringFlag } from '../../framework/flags.ts';
 import { type Io, print } from '../../framework/io.ts';
+import { runUntilCaChanges } from './server-ca.ts';
 
 /** The flags of every command that works for a release of the chart. */
 const releaseFlags = {
@@ -70,15 +71,11 @@ Usage: {program} kubernetes controller -settings FILE [options]
         throw new CommandFailure('-metrics-addr must be HOST:PORT or :PORT');
       using release = await openRelease(flags, io);
       const caFile = flags['ca-file'] || io.env['CONSUL_CACERT'];
-      const serverCaPem = caFile ? await readFile(caFile, 'utf8') : '';
-      await runController({
-        ...release,
-        servers: client(),
-        serverCaPem,
-        webhookAddress,
-        metricsAddress,
-        identity: `${hostname()}-${process.pid}`,
-      });
+      const readCa = (): Promise<string> => (caFile ? readFile(caFile, 'utf8') : Promise.resolve(''));
+      const identity = `${hostname()}-${process.pid}`;
+      await runUntilCaChanges(readCa, release, (serverCaPem, signal) =>
+        runController({ ...release, signal, servers: client(), serverCaPem, webhookAddress, metricsAddress, identity }),
+      );
     }),
 });
 
