@@ -81,8 +81,8 @@ Usage: {program} maint [options]
     if (!enable && !disable) return showMaintenance(connected, io);
     const [doing, done] = enable ? ['enabling', 'enabled'] : ['disabling', 'disabled'];
     if (service === '') {
-      // After -reason, an argument may be the rest of a text without quotes.
-      if (reason === '' && args[0] !== undefined) await refuseServiceArgument(connected, args[0]);
+      // After -reason, several arguments are most likely the rest of a text without quotes.
+      if ((reason === '' || args.length === 1) && args[0] !== undefined) await refuseServiceArgument(connected, args[0]);
       await withErrorPrefix(`Error ${doing} node maintenance`, () => connected.agent.maintainNode(enable, reason));
       print(io, `Node maintenance is now ${done}`);
     } else {

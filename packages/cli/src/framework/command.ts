@@ -1,7 +1,7 @@
 import { InputError } from '@lictor/protocol/internal';
 import { ApiError, type LictorClient } from '@lictor/sdk';
 import { goFileError } from './data-source.ts';
-import { findIgnoredFlag, type Flags, type FlagValues, type ParsedFlags, parseFlags } from './flags.ts';
+import { findIgnoredFlag, type Flags, type FlagValues, isFlag, type ParsedFlags, parseFlags } from './flags.ts';
 import { formatHelp } from './help.ts';
 import { clientFlags, type ClientFlagValues, createHttpClient } from './http-flags.ts';
 import { type Io, printError } from './io.ts';
@@ -64,6 +64,8 @@ export interface CommandDefinition<F extends Flags> {
   readonly printsLog?: boolean;
   /** Warns about arguments, and refuses those that would make a flag ineffective. Scripts may pass others, because Consul ignores them. */
   readonly takesNoArguments?: boolean;
+  /** Refuses an argument that is one of the command's flags, unless the arguments follow `--`. */
+  readonly refusesLateFlags?: boolean;
   /** The exit code for an invalid flag; 1 by default. */
   readonly usageExitCode?: number;
   /** Resolves with the exit code, or with nothing after a success. */
@@ -89,7 +91,7 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
       }
       try {
         const { values, given, args } = parsed;
-        if (definition.takesNoArguments) checkStrayArguments(flags, argv, args, io);
+        checkArguments(definition, argv, args, io);
         return (await definition.run({ flags: values, given, args, io, help: help(io.program) })) ?? EXIT.ok;
       } catch (error) {
         if (error instanceof InputError) {
@@ -105,9 +107,12 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
 }
 
 /** The arguments are not quoted, because one may be a secret. Those after `--` are deliberate. @throws CommandFailure */
-function checkStrayArguments(flags: Flags, argv: readonly string[], args: readonly string[], io: Io): void {
+function checkArguments<F extends Flags>(definition: CommandDefinition<F>, argv: readonly string[], args: readonly string[], io: Io): void {
+  const { flags, refusesLateFlags, takesNoArguments } = definition;
   const before = argv.at(-args.length - 1) ?? '';
   if (args.length === 0 || before === '--') return;
+  if (refusesLateFlags && args.some((word) => isFlag(flags, word))) throw new CommandFailure('Flags must come before the arguments.');
+  if (!takesNoArguments) return;
   const problem = findIgnoredFlag(flags, before, args);
   if (problem !== undefined) throw new CommandFailure(problem);
   printError(io, 'Warning: this command takes only flags, so its other arguments are ignored.');

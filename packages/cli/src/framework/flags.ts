@@ -62,11 +62,14 @@ export function parseFlags<F extends Flags>(flags: F, argv: readonly string[]): 
  * @param before the word of the command line that precedes `args`
  */
 export function findIgnoredFlag(flags: Flags, before: string, args: readonly string[]): string | undefined {
-  const isFlag = (word: string): boolean => word.startsWith('-') && Object.hasOwn(flags, nameOf(word));
-  if (isFlag(before) && !before.includes('=') && flags[nameOf(before)]?.isBoolean && parseBool(args[0] ?? '') === false)
+  if (isFlag(flags, before) && !before.includes('=') && flags[nameOf(before)]?.isBoolean && parseBool(args[0] ?? '') === false)
     return `A boolean flag takes its value after "=": write ${before}=false`;
-  const ignored = args.find(isFlag);
+  const ignored = args.find((word) => isFlag(flags, word));
   return ignored && `-${nameOf(ignored)} would be ignored, because it follows an argument that is not a flag`;
+}
+
+export function isFlag(flags: Flags, word: string): boolean {
+  return word.startsWith('-') && Object.hasOwn(flags, nameOf(word));
 }
 
 function nameOf(argument: string): string {

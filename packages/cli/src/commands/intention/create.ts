@@ -47,6 +47,7 @@ Usage: {program} intention create [options] -file FILE...
     replace: booleanFlag('Replace an existing intention with the same source and destination.'),
     meta: mapFlag('Store this metadata with the intention. May be given more than once.'),
   },
+  refusesLateFlags: true,
   run: async ({ flags, args, io, client }) => {
     if (flags.allow && flags.deny) throw new CommandFailure('Only one of -allow or -deny may be specified.');
     if (flags.audit && (!flags.deny || flags.file)) throw new CommandFailure('-audit requires -deny, and cannot be used with -file.');
