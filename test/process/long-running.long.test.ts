@@ -23,6 +23,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   'migrate sync': '-consul-http-addr=127.0.0.1:PEER',
   monitor: '',
   'proxy run': '-sidecar-for=web -- true',
+  'snapshot save': 'backup.snap',
   tap: 'web',
   top: '',
   watch: '-type=nodes true',

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { until } from '@lictor/test-kit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startServer, until } from '@lictor/test-kit';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type LiveAgent, startLiveAgent } from '../testing/live-agent.ts';
 import { type RunOptions, type RunResult, run } from '../testing/run.ts';
 import { formatBytes } from './snapshot/inspect.ts';
@@ -203,7 +203,31 @@ describe('snapshot', () => {
 
   it('save names a file that cannot be written, as other tools do', async () => {
     const { stderr } = await lictor(`snapshot save ${folder}/none/a.snap`);
-    expect(stderr).toBe(`Error writing unverified snapshot file: open ${folder}/none/a.snap.unverified: no such file or directory\n`);
+    expect(stderr.replace(/\.\w{8}\.unverified/, '.ID.unverified')).toBe(
+      `Error writing unverified snapshot file: open ${folder}/none/a.snap.ID.unverified: no such file or directory\n`,
+    );
+  });
+
+  it('save does not write through a link beside its file', async () => {
+    writeFileSync(join(folder, 'notes'), 'kept', { mode: 0o644 });
+    symlinkSync('notes', join(folder, 'linked.snap.unverified'));
+    await lictor('snapshot save linked.snap');
+    expect(statSync(join(folder, 'linked.snap')).mode & 0o777).toBe(0o600);
+    expect(readFileSync(join(folder, 'notes'), 'utf8')).toBe('kept');
+  });
+
+  it('save shares no file with a stalled run, which cleans up when it is stopped', async () => {
+    const stalled = await startServer((_, response) => void response.write('the first bytes'));
+    onTestFinished(() => stalled.close());
+    const files = (): string[] => readdirSync(folder).filter((name) => name.startsWith('twice.snap'));
+    const first = stoppable();
+    const running = lictor('snapshot save twice.snap', { ...first.options, agent: stalled.address });
+    await until(async () => files().length === 1);
+    expect((await lictor('snapshot save twice.snap')).exitCode).toBe(0);
+    expect(files()).toHaveLength(2);
+    first.stop();
+    expect((await running).exitCode).toBe(1);
+    expect(files()).toEqual(['twice.snap']);
   });
 
   it('inspect shows sizes as Consul does', () => {
@@ -303,6 +327,7 @@ describe('stray arguments', () => {
     ['operator autopilot set-config -cleanup-dead-servers false', 'write -cleanup-dead-servers=false'],
     ['operator autopilot set-config -cleanup-dead-servers true -min-quorum=3', '-min-quorum would be ignored'],
     ['config delete -kind service-defaults -name web now --datacenter dc2', '-datacenter would be ignored'],
+    ['intention create web -deny', 'Flags must come before'],
   ])('fail "%s"', async (line, text) => {
     expect(await lictor(line)).toEqual({ exitCode: 1, stdout: '', stderr: expect.stringContaining(text) });
   });
@@ -313,9 +338,16 @@ describe('stray arguments', () => {
 
   it('do not put the node into maintenance instead of a service', async () => {
     await lictor('services register -name=stray -id=stray-1');
-    expect(await lictor('maint -enable stray')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('-service=stray-1') });
+    for (const line of ['maint -enable stray', 'maint -enable -reason upgrade stray'])
+      expect(await lictor(line)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('-service=stray-1') });
     expect((await lictor('maint')).stdout).toBe('');
+    expect((await lictor('maint -enable -reason new stray disk')).exitCode).toBe(0);
+    await lictor('maint -disable');
     await lictor('services deregister -id=stray-1');
+  });
+
+  it.each(['-- web -allow', 'web -odd'])('do not include a name with a dash in "intention create %s"', async (words) => {
+    expect(await lictor(`intention create ${words}`)).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
   it.each(['members -detailed true', 'maint -disable test'])('only cause a warning in "%s"', async (line) => {

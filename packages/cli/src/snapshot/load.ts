@@ -51,7 +51,8 @@ function openFile(path: string, shownPath: string): Promise<ArchiveFile> {
   return withErrorPrefix('Error opening snapshot file', async () => {
     try {
       await using file = await open(path);
-      if ((await file.stat()).isFile()) return () => createReadStream(path, { highWaterMark: READ_BYTES });
+      // The start is explicit, because on macOS all streams of /dev/stdin share one position.
+      if ((await file.stat()).isFile()) return () => createReadStream(path, { start: 0, highWaterMark: READ_BYTES });
       const content = await file.readFile();
       return () => Readable.from([content]);
     } catch (error) {

@@ -1,8 +1,8 @@
 import { createReadStream, createWriteStream } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
-import { parse, resolve } from 'node:path';
+import { open, rename, rm } from 'node:fs/promises';
+import { dirname, parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { systemClock } from '@lictor/base/system';
+import { systemClock, systemRandom } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { createArchiveCipher, verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -31,42 +31,58 @@ Usage: {program} snapshot save [options] FILE
     'append-filename': stringFlag('Add these parts to the file name, separated by commas: version, dc.'),
     'encrypt-to': listFlag('Encrypt the snapshot to this age public key. Repeat the flag for more keys.', 'key'),
   },
+  // An interrupted run has to remove its temporary file.
+  handlesSignals: true,
   run: async ({ flags, args, io, client }) => {
     const cipher = await withErrorPrefix('Error in -encrypt-to', () => createArchiveCipher(flags['encrypt-to'], systemClock));
+    const { signal } = io;
     const connected = client();
-    const file = await nameFile(fileArgument(args), flags['append-filename'], connected);
+    const file = await nameFile(fileArgument(args), flags['append-filename'], connected, signal);
     const path = resolve(io.cwd, file);
-    const unverified = `${path}.unverified`;
-    const { body, meta } = await withErrorPrefix('Error saving snapshot', () => connected.snapshot.save(consistencyOf(flags)));
+    // Each run creates its own file, so that it cannot write into the snapshot that an overlapping run has verified.
+    const suffix = `.${Buffer.from(systemRandom.bytes(4)).toString('hex')}.unverified`;
+    const unverified = path + suffix;
+    const { body, meta } = await withErrorPrefix('Error saving snapshot', () =>
+      connected.snapshot.save({ ...consistencyOf(flags), signal }),
+    );
     try {
       await withErrorPrefix('Error writing unverified snapshot file', () =>
-        pipeline(cipher.encrypt(body), createWriteStream(unverified, { mode: OWNER_ONLY, flush: true })),
+        pipeline(cipher.encrypt(body), createWriteStream(unverified, { flags: 'wx', mode: OWNER_ONLY, flush: true })),
       );
       await withErrorPrefix('Error verifying snapshot file', () =>
         verifyArchive(cipher.decrypt(createReadStream(unverified)), systemClock),
       );
-      await withErrorPrefix(`Error renaming ${JSON.stringify(`${file}.unverified`)} to ${JSON.stringify(file)}`, () =>
-        rename(unverified, path),
-      );
+      await withErrorPrefix(`Error renaming ${JSON.stringify(file + suffix)} to ${JSON.stringify(file)}`, () => rename(unverified, path));
     } finally {
       await rm(unverified, { force: true });
     }
+    await trySyncFolder(dirname(path));
     print(io, `Saved and verified snapshot to index ${meta.index}`);
   },
 });
 
-async function nameFile(file: string, append: string, { operator, agent }: LictorClient): Promise<string> {
+async function nameFile(file: string, append: string, { operator, agent }: LictorClient, signal: AbortSignal): Promise<string> {
   const parts = append.split(',').filter((part) => part !== '');
   if (parts.length === 0) return file;
   const { ext } = parse(file);
   let stem = ext === '' ? file : file.slice(0, -ext.length);
   if (parts.includes('version')) {
-    const health = await withErrorPrefix('Error fetching version of Consul agent Leader', () => operator.autopilotHealth());
+    const health = await withErrorPrefix('Error fetching version of Consul agent Leader', () => operator.autopilotHealth({ signal }));
     stem += `-${health.Servers.find(({ Leader }) => Leader)?.Version ?? ''}`;
   }
   if (parts.includes('dc')) {
-    const self = await withErrorPrefix('Error connecting to Consul agent and fetching datacenter/version', () => agent.self());
+    const self = await withErrorPrefix('Error connecting to Consul agent and fetching datacenter/version', () => agent.self({ signal }));
     stem += `-${self.Config.Datacenter}`;
   }
   return stem + ext;
+}
+
+/** Keeps a crash from undoing the rename. */
+async function trySyncFolder(folder: string): Promise<void> {
+  try {
+    await using handle = await open(folder);
+    await handle.sync();
+  } catch {
+    // Backups also go to write-only folders and network shares, which cannot be synced.
+  }
 }
