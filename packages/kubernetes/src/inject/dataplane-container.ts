@@ -96,8 +96,17 @@ export function dataplaneVolumes({ global }: Settings): Json<V1Volume>[] {
 
 function serverFlags({ settings, serverCaPem }: Installation): string[] {
   const { serverHost, serverTlsName } = namesOf(settings);
-  const tls = settings.global.tls.enabled ? [`-tls-server-name=${serverTlsName}`, `-ca-certs-pem=${serverCaPem}`] : ['-tls-disabled'];
+  const caPem = withoutPrivateKeys(serverCaPem);
+  const tls = settings.global.tls.enabled ? [`-tls-server-name=${serverTlsName}`, `-ca-certs-pem=${caPem}`] : ['-tls-disabled'];
   return [`-addresses=${serverHost}`, `-grpc-port=${SERVER_PORTS.grpc}`, ...tls];
+}
+
+/**
+ * A CA's file may also contain its key, and everyone who can read a pod sees its arguments. The rest of the text stays as it is, because a
+ * change would replace the pods of all API gateways.
+ */
+function withoutPrivateKeys(pem: string): string {
+  return pem.replaceAll(/-----BEGIN [A-Z\d ]*PRIVATE KEY-----.*?(?=-----BEGIN |$)/gs, '');
 }
 
 function loginFlags(settings: Settings): string[] {

@@ -65,6 +65,14 @@ describe('the choice of pods', () => {
 });
 
 describe('an injected pod', () => {
+  it("gets the certificates of the CA's file, and none of its keys", () => {
+    const pemOf = (...labels: string[]) => labels.map((label) => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`).join('');
+    const serverCaPem = pemOf('CERTIFICATE', 'EC PRIVATE KEY', 'CERTIFICATE', 'PRIVATE KEY');
+    const admission = admitPod(asking(), namespaceWith(), { settings: settingsWith(), serverCaPem });
+    const args = admission.isAllowed ? admission.changed?.spec?.initContainers?.[0]?.args : [];
+    expect(args).toContain(`-ca-certs-pem=${pemOf('CERTIFICATE', 'CERTIFICATE')}`);
+  });
+
   it('starts the sidecar, redirects when that is ready, and then runs its own init containers', () => {
     const { spec, metadata, sidecar, redirect, warnings } = inject(asking({}, { initContainers: [{ name: 'migrate' }] }));
     expect(spec.initContainers?.map(({ name }) => name)).toEqual(['consul-dataplane', 'consul-connect-inject-init', 'migrate']);
