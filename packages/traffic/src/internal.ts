@@ -33,6 +33,7 @@ export type { ChainUpstream, Upstream } from './outbound/upstream.ts';
 export { Upstreams } from './outbound/upstreams.ts';
 export { type OpenStream, StreamRegistry } from './registry/registry.ts';
 export { type ByteEnd, type EndHandler, type Refusal, REFUSAL, StreamFailure } from './relay/end.ts';
+export { setIoTimer } from './relay/io-timer.ts';
 export { boundPort, isAbandonedSocket, listen, type ListenAddress, listenOnHandle } from './relay/listen.ts';
 export { Outbox } from './relay/outbox.ts';
 export { ReadPacer } from './relay/read-pacer.ts';

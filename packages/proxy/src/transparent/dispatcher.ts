@@ -3,7 +3,7 @@ import { joinHostPort, type RateLimitedLog } from '@lictor/base';
 import type { OriginalDestination } from '@lictor/base/system';
 import { canonicalHost, findDestinations, findInterceptedAddresses, meshSchema } from '@lictor/mesh/internal';
 import { decode, type ProxySnapshot, type StrictService } from '@lictor/protocol/internal';
-import { type HttpHandler, NOT_TLS, peekClientHello } from '@lictor/traffic/internal';
+import { type HttpHandler, NOT_TLS, peekClientHello, setIoTimer } from '@lictor/traffic/internal';
 import { maxRequestHeaderBytes } from '../config/header-limit.ts';
 import { notFound } from '../expose/exposed-port.ts';
 import type { ServiceContext } from '../runtime/service-context.ts';
@@ -120,7 +120,7 @@ export class Dispatcher {
 
   #inspect(socket: Socket, dialled: OriginalDestination, { tls, http }: ByName): void {
     const servePlain = (): void => (http.size > 0 ? this.#serveByHost(socket, dialled) : this.#relayOutside(socket, dialled));
-    const timer = this.#context.deps.clock.setTimer(FIRST_BYTES_MS, () => {
+    const timer = setIoTimer(this.#context.deps.clock, FIRST_BYTES_MS, () => {
       stopPeeking();
       servePlain();
     });

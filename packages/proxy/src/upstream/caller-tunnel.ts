@@ -1,5 +1,5 @@
 import type { Clock } from '@lictor/base';
-import { type AuthenticatedPeer, type Handshake, type Host, REFUSAL, type Refusal } from '@lictor/traffic/internal';
+import { type AuthenticatedPeer, type Handshake, type Host, REFUSAL, type Refusal, setIoTimer } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
 import type { CallerLanes } from './caller-lanes.ts';
@@ -72,7 +72,7 @@ export class CallerTunnel {
 
   /** Opens a stream, and calls the handler once. When `timeoutMs` passes without an answer, the tunnel is closed. */
   open(service: string, timeoutMs: number, handler: OpenHandler): void {
-    const timer = this.#clock.setTimer(timeoutMs, () => {
+    const timer = setIoTimer(this.#clock, timeoutMs, () => {
       this.#pool.silent(this);
       this.#pending?.({ code: REFUSAL.stale, reason: `no answer within ${Math.round(timeoutMs)} ms` });
       this.abandon();

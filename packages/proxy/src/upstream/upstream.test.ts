@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
 import { freePort } from '@lictor/base/system';
+import { FakeClock } from '@lictor/base/testing';
 import { until } from '@lictor/test-kit';
 import { ADMISSION_PROTOCOL } from '@lictor/traffic/internal';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createAuthority } from '../testing/authority.ts';
 import { TestClient } from '../testing/client.ts';
 import { Harness, instance, publicListener, upstreamTo } from '../testing/harness.ts';
@@ -66,6 +67,27 @@ describe('a pooled tunnel', () => {
     await logged(socat.log, 'TLS identity changed');
     expect(await roundTrip(web.upstreamPort, 'c')).toBe('c');
     expect(await roundTrip(web.upstreamPort, 'd')).toBe('d');
+  });
+
+  it('is kept when its answer is late because this process has stalled', async () => {
+    const clock = new FakeClock(Date.now());
+    let dials = 0;
+    await harness.destination('socat', await harness.application((socket) => socket.resume().end(String(++dials))));
+    const web = await harness.source('web', 'socat', {}, { clock });
+    expect(await roundTrip(web.upstreamPort, '')).toBe('1');
+    await until(() => web.proxy.openStreams === 0);
+    const setTimer = clock.setTimer.bind(clock);
+    vi.spyOn(clock, 'setTimer').mockImplementation((delayMs, callback) => {
+      // After a stall, the pooled tunnel's timer fires late and before Node has polled the socket.
+      if (delayMs === 1250)
+        queueMicrotask(() => {
+          vi.spyOn(clock, 'monotonic').mockReturnValue(2000);
+          callback();
+        });
+      return setTimer(delayMs, callback);
+    });
+    expect(await roundTrip(web.upstreamPort, '')).toBe('2');
+    expect(clock.monotonic()).toBe(2000);
   });
 
   it('that the destination has closed is replaced without an error', async () => {

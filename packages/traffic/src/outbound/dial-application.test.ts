@@ -17,3 +17,19 @@ it('closes the connection of a cancelled dial, and never calls back', async () =
   await clock.advance(1000);
   expect(done).not.toHaveBeenCalled();
 });
+
+it('keeps a connection that was established while the process stalled beyond the timeout', async () => {
+  const { port } = await listenForTest(createServer((socket) => socket.on('error', () => undefined).resume()));
+  const clock = new FakeClock();
+  const setTimer = vi.spyOn(clock, 'setTimer');
+  const error = await new Promise((resolve) => {
+    dialApplication({ host: '127.0.0.1', port }, 1000, clock, (failure, socket) => {
+      socket?.destroy();
+      resolve(failure);
+    });
+    // After a stall, the timer fires late and before Node has polled the socket.
+    vi.spyOn(clock, 'monotonic').mockReturnValue(2000);
+    setTimer.mock.lastCall?.[1]();
+  });
+  expect(error).toBeUndefined();
+});

@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { type Clock, joinHostPort } from '@lictor/base';
 import { lookupHost } from '@lictor/base/system';
+import { setIoTimer } from '../relay/io-timer.ts';
 import type { CancelDial } from './dial-cluster.ts';
 
 export interface ApplicationAddress {
@@ -31,7 +32,7 @@ export function dialApplication(address: ApplicationAddress, timeoutMs: number, 
     if (error !== undefined) socket.destroy();
     done(error, error === undefined ? socket : undefined);
   };
-  const timer = clock.setTimer(timeoutMs, () => settle(new Error(`dial ${formatAddress(address)}: i/o timeout`)));
+  const timer = setIoTimer(clock, timeoutMs, () => settle(new Error(`dial ${formatAddress(address)}: i/o timeout`)));
   socket.on('error', (error) => settle(error));
   socket.once(address.tls === undefined ? 'connect' : 'secureConnect', () => settle(undefined));
   return () => {

@@ -6,6 +6,7 @@ import { DEFAULT_NAMESPACE } from '@lictor/protocol/internal';
 import type { Instance } from '../balancer/instance.ts';
 import { authenticate, type AuthenticatedPeer } from '../identity/authenticate.ts';
 import type { Credentials } from '../identity/credentials.ts';
+import { setIoTimer } from '../relay/io-timer.ts';
 
 export interface DialedPeer {
   readonly socket: TLSSocket;
@@ -78,7 +79,7 @@ export function dialPeer(
     onFailure(failure);
   };
   const target = joinHostPort(instance.host, instance.port);
-  const timer = clock.setTimer(request.timeoutMs, () => fail({ kind: 'failed', reason: `dial tcp ${target}: i/o timeout` }));
+  const timer = setIoTimer(clock, request.timeoutMs, () => fail({ kind: 'failed', reason: `dial tcp ${target}: i/o timeout` }));
   socket.setNoDelay(true);
   socket.on('error', (error) => fail({ kind: 'code' in error && error.code === NO_ALPN ? 'no-alpn' : 'failed', reason: error.message }));
   socket.on('close', () => fail({ kind: 'failed', reason: `connection to ${target} closed during the handshake` }));

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@lictor/base';
 import { REFUSAL, type Refusal } from '../relay/end.ts';
+import { setIoTimer } from '../relay/io-timer.ts';
 
 /**
  * When both sides agree on this ALPN protocol, the callee first sends an admission frame, which says whether it accepts the connection.
@@ -71,7 +72,7 @@ export function readAdmission(socket: TLSSocket, timeoutMs: number, clock: Clock
     socket.alpnProtocol = text.toString() || false;
     finish(undefined);
   };
-  const timer = clock.setTimer(timeoutMs, () =>
+  const timer = setIoTimer(clock, timeoutMs, () =>
     finish({ code: REFUSAL.unavailable, reason: `no answer within ${Math.round(timeoutMs)} ms` }),
   );
   socket.on('readable', onReadable).on('end', onClose).on('close', onClose);

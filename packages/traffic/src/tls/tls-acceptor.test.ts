@@ -1,7 +1,8 @@
 import { connect, createServer } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { FakeClock } from '@lictor/base/testing';
 import { closed } from '@lictor/test-kit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { OWN_COUNTERS } from '../counters/counter.ts';
 import { listenForTest } from '../http/testing/peers.ts';
 import { type HandshakeFailure, type HandshakePlan, TlsAcceptor } from './tls-acceptor.ts';
@@ -29,6 +30,22 @@ it('forgets a client that hangs up before its ClientHello', async () => {
 
 it('refuses a client while 1,024 handshakes are unfinished in all threads', async () => {
   expect(await failureOf({}, 1024)).toMatchObject([{ kind: 'limit', reason: '1024 handshakes are unfinished' }, 1024]);
+});
+
+it('does not take a TLS client for a silent plaintext client after this process has stalled', async () => {
+  const clock = new FakeClock();
+  const setTimer = vi.spyOn(clock, 'setTimer');
+  const acceptor = new TlsAcceptor({ clock, timeoutMs: () => 10_000, onFailure: () => undefined });
+  const [choose, accept] = [vi.fn(() => 'no certificate'), vi.fn(() => false)];
+  const server = createServer((socket) => {
+    acceptor.accept(socket, { choose, onSecure: () => expect.unreachable(), plaintext: { silenceMs: 1000, accept } });
+    vi.spyOn(clock, 'monotonic').mockReturnValue(2000);
+    setTimer.mock.lastCall?.[1]();
+  });
+  const { port } = await listenForTest(server);
+  await closed(connectTls(port, '127.0.0.1').on('error', () => undefined));
+  expect(accept).not.toHaveBeenCalled();
+  expect(choose).toHaveBeenCalledOnce();
 });
 
 it('closes only the connection when its certificate is unusable', async () => {

@@ -3,6 +3,7 @@ import { createServer, type Server, type TlsOptions, type TLSSocket } from 'node
 import { type Clock, messageOf, type Timer } from '@lictor/base';
 import { refusedCertificateOf } from '@lictor/base/system';
 import { type Counter, OWN_COUNTERS } from '../counters/counter.ts';
+import { setIoTimer } from '../relay/io-timer.ts';
 import { type ClientHello, NOT_TLS, peekClientHello } from './client-hello.ts';
 
 /** A connection that has ended before its handshake was complete. Its socket is closed already. */
@@ -106,7 +107,7 @@ export class TlsAcceptor {
     socket.allowHalfOpen = false;
     socket.setNoDelay().once('close', () => fail('hung-up', 'the client has hung up during the TLS handshake'));
     const timeoutMs = this.#deps.timeoutMs();
-    handshake.timers.push(clock.setTimer(timeoutMs, () => fail('failed', `no handshake within ${timeoutMs} ms`)));
+    handshake.timers.push(setIoTimer(clock, timeoutMs, () => fail('failed', `no handshake within ${timeoutMs} ms`)));
 
     const begin = (hello: ClientHello): void => {
       const options = plan.choose(hello);
@@ -135,7 +136,7 @@ export class TlsAcceptor {
       stopPeeking();
       serveWithoutTls();
     };
-    handshake.timers.push(clock.setTimer(silenceMs, onSilence));
+    handshake.timers.push(setIoTimer(clock, silenceMs, onSilence));
   }
 
   /** Closes the connections whose handshakes are unfinished. */

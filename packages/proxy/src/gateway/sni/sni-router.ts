@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { RateLimitedLog } from '@lictor/base';
 import type { GatewayAddress } from '@lictor/protocol/internal';
-import { peekClientHello } from '@lictor/traffic/internal';
+import { peekClientHello, setIoTimer } from '@lictor/traffic/internal';
 import { DEFAULTS } from '../../config/types.ts';
 import type { ServiceContext } from '../../runtime/service-context.ts';
 import type { Drainable, ListenerPlan } from '../gateway.ts';
@@ -36,7 +36,7 @@ export class SniRouter<Target extends SniTarget> {
   accept(socket: Socket): Drainable {
     let accepted: Drainable | undefined;
     const timeoutMs = DEFAULTS.handshakeTimeoutMs;
-    const timer = this.#context.deps.clock.setTimer(timeoutMs, () => this.#refuse(socket, `no ClientHello within ${timeoutMs} ms`));
+    const timer = setIoTimer(this.#context.deps.clock, timeoutMs, () => this.#refuse(socket, `no ClientHello within ${timeoutMs} ms`));
     socket.once('close', () => timer.cancel());
     peekClientHello(socket, (hello) => {
       timer.cancel();
