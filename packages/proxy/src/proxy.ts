@@ -239,7 +239,8 @@ async function waitForStreams(
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
   const { connections } = runtime;
-  if (connections === 0 && (inWorkers ?? otherInbound) === undefined && !runtime.context.sockets.isShared()) return;
+  const isIdle = connections === 0 && !runtime.context.tunnels.hasUnsentBytes;
+  if (isIdle && (inWorkers ?? otherInbound) === undefined && !runtime.context.sockets.isShared()) return;
   if (connections > 0) deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   await doneWithin(deps.clock, timeoutMs, Promise.race([Promise.all([runtime.whenDrained(otherInbound), inWorkers]), skipped]));
 }

@@ -143,6 +143,7 @@ export class ServiceProxy {
     if (!this.context.hasStoppedUpstreams) this.stopUpstreams();
     await Promise.all([upstreamListeners.whenHttpClosed(), this.#transparent.whenIdle()]);
     await context.registry.whenEmpty();
+    await context.tunnels.whenWritten();
   }
 
   /** The connections that another thread can take over. TCP streams and the application's HTTP/2 connections are not among them. */

@@ -14,11 +14,13 @@ import type {
 import type { AccessLog } from '../observe/access-log.ts';
 import type { ListenerStats } from '../observe/listener-stats.ts';
 import type { CountedStream } from '../observe/stream-metrics.ts';
+import type { OpenTunnels } from '../tunnel/open-tunnels.ts';
 
 /** What inbound streams need, whether they arrive in a tunnel or on a connection of their own. */
 export interface InboundContext {
   readonly service: string;
   readonly registry: StreamRegistry;
+  readonly tunnels: OpenTunnels;
   readonly stats: ListenerStats;
   readonly meter: TrafficMeter;
   /** The rules for inbound calls, such as intentions and rate limits, which the service's `MeshRuntime` keeps up to date. */

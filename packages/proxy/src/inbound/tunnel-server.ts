@@ -82,6 +82,7 @@ export function serveTunnel(socket: TLSSocket, peer: AuthenticatedPeer, context:
     },
     context.clock,
   );
+  context.tunnels.add(connection);
   return {
     peer,
     idleSinceMs: () => idleSinceMs,

@@ -49,6 +49,7 @@ export class InboundListeners {
         else done(admission);
       },
       registry: mesh.registry,
+      tunnels: context.tunnels,
       stats: context.inboundStats,
       meter: context.meter,
       rules: mesh.rules,

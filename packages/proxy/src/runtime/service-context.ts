@@ -15,6 +15,7 @@ import type { GatewayReport } from '../observe/status.ts';
 import { Telemetry } from '../observe/telemetry.ts';
 import { DEFAULT_DRAIN_TIMEOUT_MS, type HostedProxyDeps, type ProxyDeps, type ProxyOptions } from '../options.ts';
 import { type ListeningSockets, OWN_SOCKETS } from '../sockets/listening-sockets.ts';
+import { OpenTunnels } from '../tunnel/open-tunnels.ts';
 import { CallerLanes } from '../upstream/caller-lanes.ts';
 import { TunnelPool } from '../upstream/tunnel-pool.ts';
 
@@ -36,6 +37,7 @@ export interface ServiceContext {
   readonly authorizer: IntentionAuthorizer;
   readonly pool: TunnelPool;
   readonly lanes: CallerLanes;
+  readonly tunnels: OpenTunnels;
   readonly telemetry: Telemetry;
   readonly meter: TrafficMeter;
   readonly inboundStats: ListenerStats;
@@ -92,6 +94,7 @@ export function createServiceContext(service: string, options: ProxyOptions, dep
     authorizer,
     pool: new TunnelPool(deps.clock, options.poolLimits),
     lanes: new CallerLanes(clock, mesh.upstreams.transport),
+    tunnels: new OpenTunnels(),
     inboundStats: new ListenerStats(`proxy.${service}.inbound`, { dst: service }),
     upstreamStats: new Map(),
     get snapshot() {

@@ -8,11 +8,12 @@ import type { ServiceContext } from './service-context.ts';
 type NamedUpstream = Pick<UpstreamConfig, 'destinationType' | 'service' | 'datacenter' | 'peer'>;
 
 export function upstreamContextOf(context: ServiceContext, upstream: NamedUpstream): UpstreamContext {
-  const { deps, upstreams, pool, lanes, registry, telemetry } = context;
+  const { deps, upstreams, pool, lanes, tunnels, registry, telemetry } = context;
   return {
     transport: upstreams.transport,
     pool,
     lanes,
+    tunnels,
     registry,
     stats: upstreamStatsOf(context, upstream),
     clock: deps.clock,

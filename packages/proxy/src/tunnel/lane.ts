@@ -90,6 +90,16 @@ export class Lane {
     return this.#streams.size === 0;
   }
 
+  get hasUnsentBytes(): boolean {
+    return this.#batchBytes > 0 || !this.#outbox.isEmpty;
+  }
+
+  /** Resolves when the kernel has taken what is queued. */
+  async whenWritten(): Promise<void> {
+    if (!this.#isClosed) this.#flush();
+    if (!this.#outbox.isEmpty) await new Promise<void>((resolve) => this.#outbox.whenWritten(resolve));
+  }
+
   /** Callee: names the listener, as the first frame. */
   greet(listenerId: string): void {
     this.#send(FRAME.hello, 0, Buffer.from(listenerId, 'hex'));

@@ -58,6 +58,16 @@ export class TunnelWire implements LaneStream {
     });
   }
 
+  get hasUnsentBytes(): boolean {
+    return !this.#outbox.isEmpty || this.#sender.streamId?.lane.hasUnsentBytes === true;
+  }
+
+  /** Resolves when the kernel has taken what is queued for the tunnel's own connection and for its lane. */
+  async whenWritten(): Promise<void> {
+    if (!this.#outbox.isEmpty) await new Promise<void>((resolve) => this.#outbox.whenWritten(resolve));
+    await this.#sender.streamId?.lane.whenWritten();
+  }
+
   /** Counts this tunnel's small writes in the gauge, which decides when they take the lane. */
   countIn(gauge: LoadGauge): void {
     this.#sender.gauge = gauge;

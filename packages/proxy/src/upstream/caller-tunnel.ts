@@ -1,6 +1,7 @@
 import type { Clock } from '@lictor/base';
 import { type AuthenticatedPeer, type Handshake, type Host, REFUSAL, type Refusal, setIoTimer } from '@lictor/traffic/internal';
 import { TunnelConnection } from '../tunnel/connection.ts';
+import type { OpenTunnels } from '../tunnel/open-tunnels.ts';
 import type { TunnelStream } from '../tunnel/stream.ts';
 import type { CallerLanes } from './caller-lanes.ts';
 
@@ -16,6 +17,7 @@ export interface CallerTunnelDeps {
   readonly clock: Clock;
   readonly pool: CallerTunnelOwner;
   readonly lanes: CallerLanes;
+  readonly tunnels: OpenTunnels;
 }
 
 /** Gets the answer to `open`. The refusal is `stale` when the tunnel has closed or stayed silent, which says nothing about the instance. */
@@ -36,7 +38,7 @@ export class CallerTunnel {
   #pending: OpenHandler | undefined;
   #leaveGroup: (() => void) | undefined;
 
-  constructor({ socket, peer, generation }: Handshake, host: Host, { clock, pool, lanes }: CallerTunnelDeps) {
+  constructor({ socket, peer, generation }: Handshake, host: Host, { clock, pool, lanes, tunnels }: CallerTunnelDeps) {
     this.key = host.key;
     this.peer = peer;
     this.generation = generation;
@@ -64,6 +66,7 @@ export class CallerTunnel {
       },
       clock,
     );
+    tunnels.add(this.#connection);
   }
 
   get isRetired(): boolean {

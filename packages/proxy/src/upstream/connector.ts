@@ -19,6 +19,7 @@ import {
 import type { CountedStream } from '../observe/stream-metrics.ts';
 import { refuseTunnel } from '../tunnel/connection.ts';
 import { TUNNEL_OFFER } from '../tunnel/frame.ts';
+import type { OpenTunnels } from '../tunnel/open-tunnels.ts';
 import type { CallerLanes } from './caller-lanes.ts';
 import { CallerTunnel } from './caller-tunnel.ts';
 import type { TunnelPool } from './tunnel-pool.ts';
@@ -27,6 +28,7 @@ export interface ConnectorDeps {
   readonly clock: Clock;
   readonly pool: TunnelPool;
   readonly lanes: CallerLanes;
+  readonly tunnels: OpenTunnels;
   readonly transport: TlsTransport;
 }
 
