@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { signerOf, stubAwsEnvironment } from '../testing/aws.ts';
+import { signerOf, stubAwsEnvironment, TEST_KEYS } from '../testing/aws.ts';
 import { type Answer, type Received, serve } from '../testing/server.ts';
 import { openS3Store, type S3Settings } from './s3-store.ts';
 
@@ -79,6 +82,19 @@ describe('the S3 store', () => {
     expect(await text(await store.get('a'))).toBe('content');
     await store.delete('a');
     expect(received.map(({ method, url }) => `${method} ${url.pathname}`)).toEqual(['GET /backups/a', 'DELETE /backups/a']);
+  });
+
+  it('uses the keys that its credentials file has now', async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'lictor-s3-'));
+    const file = join(folder.path, 'credentials');
+    stubAwsEnvironment({ AWS_ACCESS_KEY_ID: undefined, AWS_SHARED_CREDENTIALS_FILE: file });
+    const { url, received } = await serve(() => [200, '']);
+    const store = await openS3Store({ bucket: 'backups', endpoint: url, isPathStyle: true });
+    for (const id of ['OLD', 'NEW']) {
+      writeFileSync(file, `[default]\naws_access_key_id = ${id}\naws_secret_access_key = ${TEST_KEYS.secretAccessKey.reveal()}\n`);
+      await store.put('a', Readable.from([Buffer.from('content')]));
+    }
+    expect(received.map((request) => signerOf(request))).toEqual(['OLD us-east-1 s3', 'NEW us-east-1 s3']);
   });
 
   it('lists all pages', async () => {

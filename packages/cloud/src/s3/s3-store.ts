@@ -57,11 +57,15 @@ export interface S3Settings extends AwsAccess {
  * @throws Error when there is no region, or the endpoint is invalid
  */
 export async function openS3Store(settings: S3Settings): Promise<ObjectStore> {
+  const sdk = await import('../aws/sdk.ts');
+  return new S3Store(sdk, await createClient(sdk, settings), settings);
+}
+
+async function createClient(sdk: typeof Sdk, settings: S3Settings): Promise<S3Client> {
   const { endpoint, isPathStyle = false, caPem } = settings;
   // Most other stores have no regions, and accept signatures for this one.
   const { region, credentials } = await findAwsIdentity({ ...(endpoint && { defaultRegion: 'us-east-1' }), ...settings });
-  const sdk = await import('../aws/sdk.ts');
-  const client = new sdk.S3Client({
+  return new sdk.S3Client({
     region,
     credentials,
     ...(endpoint && { endpoint: parseEndpoint(endpoint, 'S3 endpoint').href }),
@@ -72,16 +76,18 @@ export async function openS3Store(settings: S3Settings): Promise<ObjectStore> {
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
   });
-  return new S3Store(sdk, client, settings);
 }
 
 class S3Store implements ObjectStore {
   readonly #sdk: typeof Sdk;
-  readonly #client: S3Client;
+  readonly #settings: S3Settings;
+  #client: S3Client;
   readonly #bucket: string;
   readonly #encryption: { readonly ServerSideEncryption?: ServerSideEncryption; readonly SSEKMSKeyId?: string } = {};
 
-  constructor(sdk: typeof Sdk, client: S3Client, { bucket, isEncrypted, kmsKeyId }: S3Settings) {
+  constructor(sdk: typeof Sdk, client: S3Client, settings: S3Settings) {
+    const { bucket, isEncrypted, kmsKeyId } = settings;
+    this.#settings = settings;
     this.#sdk = sdk;
     this.#client = client;
     this.#bucket = bucket;
@@ -91,6 +97,7 @@ class S3Store implements ObjectStore {
 
   put(key: string, content: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
     return this.#withErrorContext('write', key, async () => {
+      await this.#reloadCredentials();
       const parts = partsOf(content, PART_BYTES);
       for await (const first of parts) {
         await (first.isLast ? this.#putWhole(key, first, signal) : this.#putInParts(key, first, parts, signal));
@@ -107,6 +114,7 @@ class S3Store implements ObjectStore {
 
   list(prefix: string, signal?: AbortSignal): Promise<StoredObject[]> {
     return this.#withErrorContext('list', prefix, async () => {
+      await this.#reloadCredentials();
       const objects: StoredObject[] = [];
       let ContinuationToken: string | undefined;
       for (let pages = 0; pages < MAX_LIST_PAGES; pages++) {
@@ -132,6 +140,11 @@ class S3Store implements ObjectStore {
         if (!isLocked) throw error;
       }
     });
+  }
+
+  /** A client never reads a credentials file again. Reads and deletions follow a write or a list, so they use the client of that call. */
+  async #reloadCredentials(): Promise<void> {
+    this.#client = await createClient(this.#sdk, this.#settings);
   }
 
   /** Whether a retention or a legal hold protects the object now. An object whose lock cannot be read has none. */
