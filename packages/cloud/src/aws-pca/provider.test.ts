@@ -210,6 +210,14 @@ describe.runIf(hasOpenssl)('AWS Private CA', () => {
     expect(aws.calls.at(-1)?.signer).toBe('NEW eu-west-1 acm-pca');
   });
 
+  it('keeps a replaced CA that AWS returns again for a rotation that is then refused', async () => {
+    const { provider } = await active();
+    await sign(provider);
+    await provider.cleanup();
+    await (await active()).provider.cleanup();
+    expect(statuses()).toEqual(['ACTIVE']);
+  });
+
   it('deletes the CA of a rotation that was refused, and creates another for the next attempt', async () => {
     await (await active()).provider.cleanup();
     await active();

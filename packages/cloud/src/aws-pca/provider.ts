@@ -148,7 +148,11 @@ class AwsPcaProvider implements CaProvider {
   async #loadRoot(signal: AbortSignal | undefined): Promise<string> {
     const { arn, client, config } = this.#must();
     const status = await client.status(arn, signal);
-    if (status === 'ACTIVE') return client.certificate(arn, signal);
+    if (status === 'ACTIVE') {
+      // An idempotency token can lead to a CA that has signed for an earlier configuration.
+      this.#isUnused = false;
+      return client.certificate(arn, signal);
+    }
     // A CA that somebody has disabled is not replaced, because its key may have been misused.
     if (status !== 'PENDING_CERTIFICATE' || config.existingArn !== '') {
       throw new PkiError('invalid-config', `the private CA ${arn} is not active: its status is ${status}`);
