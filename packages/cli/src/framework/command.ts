@@ -64,6 +64,8 @@ export interface CommandDefinition<F extends Flags> {
   readonly printsLog?: boolean;
   /** Warns about arguments, and refuses those that would make a flag ineffective. Scripts may pass others, because Consul ignores them. */
   readonly takesNoArguments?: boolean;
+  /** Like `takesNoArguments` without the warning, for a command that passes its arguments to another program. */
+  readonly forwardsArguments?: boolean;
   /** Refuses an argument that is one of the command's flags, unless the arguments follow `--`. */
   readonly refusesLateFlags?: boolean;
   /** The exit code for an invalid flag; 1 by default. */
@@ -108,14 +110,14 @@ export function defineCommand<const F extends Flags>(definition: CommandDefiniti
 
 /** The arguments are not quoted, because one may be a secret. Those after `--` are deliberate. @throws CommandFailure */
 function checkArguments<F extends Flags>(definition: CommandDefinition<F>, argv: readonly string[], args: readonly string[], io: Io): void {
-  const { flags, refusesLateFlags, takesNoArguments } = definition;
+  const { flags, refusesLateFlags, takesNoArguments, forwardsArguments } = definition;
   const before = argv.at(-args.length - 1) ?? '';
   if (args.length === 0 || before === '--') return;
   if (refusesLateFlags && args.some((word) => isFlag(flags, word))) throw new CommandFailure('Flags must come before the arguments.');
-  if (!takesNoArguments) return;
+  if (!takesNoArguments && !forwardsArguments) return;
   const problem = findIgnoredFlag(flags, before, args);
   if (problem !== undefined) throw new CommandFailure(problem);
-  printError(io, 'Warning: this command takes only flags, so its other arguments are ignored.');
+  if (takesNoArguments) printError(io, 'Warning: this command takes only flags, so its other arguments are ignored.');
 }
 
 /** Prints an error in the flags above the help text, as Go does, and a hint below it. */

@@ -22,4 +22,12 @@ describe('dataplane', () => {
   ])('refuses "%s" before it connects', async (line, message) => {
     expect(await run(line)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
   });
+
+  it('accepts arguments for Envoy without a warning, unless they make a flag ineffective', async () => {
+    expect(await run('dataplane -version extra')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await run('dataplane -tls-disabled false')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('-tls-disabled=false'),
+    });
+  });
 });

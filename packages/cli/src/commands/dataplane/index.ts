@@ -28,7 +28,7 @@ Usage: {program} dataplane [options] [-- ENVOY_OPTIONS]
   handlesSignals: true,
   outlives: 'any reader',
   flags: dataplaneFlags,
-  takesNoArguments: true,
+  forwardsArguments: true,
   run: async (invocation) => {
     const { flags, args, io } = invocation;
     if (flags.version) {
