@@ -84,14 +84,14 @@ export function createAgentCalls(tls: RpcTlsConfig | null, deps: AgentCallsDeps)
 }
 
 /**
- * Creates the calls of an agent with `auto_encrypt`. Servers are verified with the CA of the files and the CAs that the servers have sent, never with
- * the mesh's CA, which issues certificates only for services and agents.
+ * Creates the calls of an agent with `auto_encrypt`. Servers are verified with the CAs that `serverCaPems` returns, never with the mesh's CA,
+ * which issues certificates only for services and agents.
  * @throws LictorError when the TLS files cannot be used
  */
 export function createEnrolledCalls(
   { options, files, material: given }: RpcTlsConfig,
   deps: AgentCallsDeps,
-): EnrolledCalls & IntroducingCalls {
+): EnrolledCalls & IntroducingCalls & { serverCaPems(): readonly string[] } {
   let own = given ?? loadRpcTlsFiles(files, deps, options);
   let enrollChannel = enrollTls(options, own);
   let identity: AgentIdentity | undefined;
@@ -131,6 +131,7 @@ export function createEnrolledCalls(
     enroll: (address, request, callOptions) => callWithoutCertificate(address, 'AutoEncrypt.Sign', request, callOptions),
     introduce: async (address, request, signal) =>
       (await callWithoutCertificate(address, 'AutoConfig.InitialConfiguration', request, { signal })).value,
+    serverCaPems: () => (identity === undefined ? own : materialOf(own, identity)).caPems,
     use: (next) => apply(next, materialOf(own, next)),
     reloadTls: (material) => {
       const read = material ?? loadRpcTlsFiles(files, deps, options);
@@ -144,8 +145,11 @@ export function createEnrolledCalls(
   };
 }
 
-/** A certificate in the files has priority over the one from the servers, as in Consul. */
+/**
+ * The files take precedence over what the servers have sent. The two lists of CAs are not merged, because the servers' list dates from the
+ * enrolment, and would keep a CA trusted after the operator has removed it.
+ */
 function materialOf(own: RpcTlsMaterial, { certPem, keyPem, manualCaPems }: AgentIdentity): RpcTlsMaterial {
-  const caPems = [...own.caPems, ...manualCaPems];
+  const caPems = own.caPems.length > 0 ? own.caPems : manualCaPems;
   return own.certPem === '' ? { caPems, certPem, keyPem } : { ...own, caPems };
 }

@@ -65,8 +65,8 @@ export function createAutoEncryptClient(config: RuntimeConfig, lan: GossipPool, 
     httpsIdentity: {
       current: () => {
         if (identity === undefined) throw new LictorError('unavailable', 'the agent has no certificate yet');
-        const { certPem, keyPem, manualCaPems, meshCaPems } = identity;
-        return { certPem, keyPem, caPems: [...manualCaPems, ...meshCaPems] };
+        const { certPem, keyPem, meshCaPems } = identity;
+        return { certPem, keyPem, caPems: [...calls.serverCaPems(), ...meshCaPems] };
       },
       onChange: (listener) => {
         listeners.add(listener);
