@@ -16,6 +16,7 @@ import type {
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
 import type { Secret, ServerRpc } from '@lictor/protocol/internal';
+import { type HeldToken, listHeldTokens } from './acl/held-tokens.ts';
 import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
 import { Syncer, type SyncOutcome } from './anti-entropy/syncer.ts';
@@ -91,6 +92,8 @@ export interface Agent {
   config(): RuntimeConfig;
   /** The token with which the agent writes a local service to the catalog. Undefined for an unknown ID. */
   registrationToken(serviceId: string): Secret | undefined;
+  /** The agent's own tokens, and the tokens of its services and checks. */
+  heldTokens(): readonly HeldToken[];
   /** Resolves when all registrations so far are in the catalog, or when writing them has failed for now. */
   synced(): Promise<void>;
   /** How the last sync with the catalog has ended. Undefined before that of the first. */
@@ -248,6 +251,7 @@ export function createAgent(initial: RuntimeConfig, deps: AgentDeps): Agent {
       const record = state.services.get(serviceId);
       return record?.token.isEmpty === true ? tokens.forRegistration(record.source) : record?.token;
     },
+    heldTokens: () => listHeldTokens(tokens, state),
     synced: () => syncer.settled(),
     lastSync: () => syncer.lastOutcome,
     stats: () => {

@@ -3,7 +3,7 @@ import type { ReleasedLifecycle, TokenPermissions } from '@lictor/api/internal';
 import { completeConfig, overlay, type ReleasedConfig } from '@lictor/config/internal';
 import * as complete from './agent.ts';
 
-type LaterMember = 'registrationToken' | 'lastSync';
+type LaterMember = 'registrationToken' | 'lastSync' | 'heldTokens';
 
 export type AgentDeps = complete.AgentDeps<ReleasedConfig>;
 

@@ -2,6 +2,7 @@ import { type Clock, shareCalls } from '@lictor/base';
 import type { Agent } from '@lictor/client-agent/internal';
 import { type AgentSurvey, type AgentVitals, agentVitals, isServerMember, schema } from '@lictor/protocol/internal';
 import type { CommonDeps } from '../deps.ts';
+import { findUnknownTokens } from './own-tokens.ts';
 import { answerQueries, askMembers, type SurveyPool, type Surveys } from './query.ts';
 import { createVitalsReader, type Readings, type VitalsDeps } from './vitals.ts';
 
@@ -19,8 +20,8 @@ export function startSurveys(agent: Agent, pool: SurveyPool | undefined, deps: C
   };
   const survey = shareCalls(async (): Promise<AgentSurvey> => {
     const found = await (pool === undefined ? surveySelf() : surveyPool(pool, deps.clock));
-    const refusals = agent.lastSync()?.refusals;
-    return { ...found, answers: found.answers.map((each) => (each.node === agent.config().nodeName ? { ...each, refusals } : each)) };
+    const details = { refusals: agent.lastSync()?.refusals, unknownTokenHolders: await findUnknownTokens(agent, deps.clock) };
+    return { ...found, answers: found.answers.map((each) => (each.node === agent.config().nodeName ? { ...each, ...details } : each)) };
   });
   return { survey, stop: pool === undefined ? () => undefined : answerSurveys(pool, read, deps) };
 }

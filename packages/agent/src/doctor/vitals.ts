@@ -4,6 +4,7 @@ import type { Agent } from '@lictor/client-agent/internal';
 import { probesItsService } from '@lictor/mesh/internal';
 import { type AgentVitals, type DiskUsage, LICTOR_VERSION, type ServerVitals } from '@lictor/protocol/internal';
 import { OwnCertificates } from './own-certificates.ts';
+import { findUnknownTokens } from './own-tokens.ts';
 
 export interface VitalsDeps {
   readonly clock: Clock;
@@ -37,13 +38,15 @@ export function createVitalsReader(agent: Agent, { clock, httpsIdentity, measure
     const { dataDir, server, snapshots } = agent.config();
     const { error = '', deniedWrites = 0, refusals = [] } = agent.lastSync() ?? {};
     const ofServer = serverVitals?.();
+    const [disk, unknownTokens] = await Promise.all([readDisk(dataDir), findUnknownTokens(agent, clock)]);
     return {
       version: LICTOR_VERSION,
-      ...(await readDisk(dataDir)),
+      ...disk,
       certificates: await certificates.list(),
       syncError: error,
       deniedWrites,
       refusedWrites: refusals.length - deniedWrites,
+      ...(unknownTokens.length > 0 && { unknownTokens: unknownTokens.length }),
       absentProxies: countAbsentProxies(agent),
       snapshotIntervalMs: server ? Math.round(snapshots?.intervalMs ?? 0) : 0,
       ...(ofServer !== undefined && { server: ofServer }),

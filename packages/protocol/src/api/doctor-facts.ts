@@ -110,6 +110,8 @@ export const agentVitals = object({
   deniedWrites: integer(0),
   /** The number of writes that the servers have refused for other reasons. */
   refusedWrites: optional(integer(0)),
+  /** The number of settings, services and checks whose token the servers do not have. */
+  unknownTokens: optional(integer(0)),
   /** The number of registered proxies that have neither an open stream nor a check that would show whether they run. */
   absentProxies: integer(0),
   /** 0 on a client agent, and on a server without a schedule. */
@@ -132,6 +134,8 @@ export interface SurveyAnswer {
   readonly vitals: AgentVitals;
   /** Only the asking agent's own answer has these, because gossip must not carry the names. */
   readonly refusals?: readonly RefusedWrite[] | undefined;
+  /** What `vitals.unknownTokens` counts, such as `service "web"`. Like `refusals`, only the asking agent's own answer has it. */
+  readonly unknownTokenHolders?: readonly string[] | undefined;
   /** The bounds of how far the agent's clock is ahead of the asking agent's. The time on the network keeps them apart. */
   readonly minOffsetMs: number;
   readonly maxOffsetMs: number;

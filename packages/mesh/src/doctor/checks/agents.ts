@@ -1,6 +1,7 @@
 import { countOf, type CheckRun, listOf, periodOf, shellWord, sizeOf } from '../check-run.ts';
 import type { Facts } from '../facts.ts';
 import { findRefusedWrites } from './refused-writes.ts';
+import { findUnknownTokens } from './unknown-tokens.ts';
 
 const SYNC_LOG_HINT = 'Its log has the error after "failed to sync remote state".';
 const TOKEN_REMEDY =
@@ -127,6 +128,7 @@ export function checkSync(facts: Facts, checkRun: CheckRun): string {
   }
   findRefusedWrites(facts, checkRun);
   findFailedReplications(facts, checkRun);
+  findUnknownTokens(facts, checkRun);
   if (!hasLeader) checkRun.leaveUnchecked('no agent can sync without a leader');
   return `the last sync of ${countOf(answers.length, 'agent')} has succeeded`;
 }
