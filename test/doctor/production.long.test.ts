@@ -6,6 +6,7 @@ import { startEmbeddedAgent } from '@lictor/agent/internal';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { freePorts } from '@lictor/base/testing';
 import { run } from '@lictor/cli/internal/testing';
+import { PRODUCTION_RULES } from '@lictor/config/internal';
 import { startServer, until } from '@lictor/test-kit';
 import { createAgentTlsIssuer } from '@lictor/testing';
 import { agentConfig } from '@lictor/testing/internal/testing';
@@ -51,7 +52,8 @@ beforeAll(async () => {
   for (const [name, pem] of Object.entries(await issuer.server())) writeFileSync(join(folder, name), pem as string);
   joins = await freePorts(3);
   await Promise.all(SERVERS.map((name) => start(name)));
-  const createToken = `acl token create -secret=${agentToken} -policy-name=global-management`;
+  const identities = [...SERVERS, 'c1'].map((name) => `-node-identity=${name}:dc1`).join(' ');
+  const createToken = `acl token create -secret=${agentToken} ${identities}`;
   await until(async () => (await lictor(createToken)).exitCode === 0, 'the token of the agents', { timeoutMs: 60_000 });
   // Setting the token makes an agent repeat at once the sync that has failed without it.
   for (const { httpAddress } of agents) await lictor(`acl set-agent-token -http-addr=${httpAddress} agent ${agentToken}`);
@@ -82,12 +84,15 @@ describe('lictor doctor -production', { timeout: 120_000 }, () => {
     expect(await lictor(`${plain} -skip=disks`)).toMatchObject({ exitCode: 0, stdout: expect.not.stringContaining('production') });
   });
 
-  it('needs agent:read for the settings of agents', async () => {
+  it('needs agent:read for the settings of agents, and service:read for config entries', async () => {
     const token = randomUUID();
     await lictor(['acl', 'policy', 'create', '-name=operator', '-rules=operator = "read" node_prefix "" { policy = "read" }']);
     await lictor(`acl token create -secret=${token} -policy-name=operator`);
     const { checks } = await new Doctor(address(), token).until((each) => each.get('gossip')?.Status === 'passed', '-production');
-    expect(checks.get('production')).toMatchObject({ Status: 'incomplete', Unchecked: [expect.stringContaining('agent:read')] });
+    expect(checks.get('production')).toMatchObject({
+      Status: 'incomplete',
+      Unchecked: [expect.stringContaining('agent:read'), expect.stringContaining('service:read')],
+    });
   });
 
   it('finds the setting of another agent, and one that the cluster has stored', async () => {
@@ -99,6 +104,41 @@ describe('lictor doctor -production', { timeout: 120_000 }, () => {
     ];
     const { exitCode } = await new Doctor(address(), management).until((each) => each.has('production', ...findings), ...FLAGS);
     expect(exitCode).toBe(2);
+  });
+
+  it('finds the tokens and config entries that the security model rules out', async () => {
+    const broad = randomUUID();
+    writeFileSync(join(folder, 'mesh.hcl'), 'Kind = "mesh" AllowEnablingPermissiveMutualTLS = true');
+    for (const command of [
+      ['acl', 'policy', 'create', '-name=services', '-rules=service_prefix "" { policy = "write" }'],
+      `acl token create -secret=${broad} -policy-name=services`,
+      `acl set-agent-token -http-addr=${agents[1]?.httpAddress} default ${broad}`,
+      'services register -name=with-management-token',
+      'acl token update -accessor-id=anonymous -service-identity=web',
+      'intention create * *',
+      'intention create -deny -audit web db',
+      `config write ${folder}/mesh.hcl`,
+    ]) {
+      expect(await lictor(command)).toMatchObject({ exitCode: 0 });
+    }
+    const rules = PRODUCTION_RULES.filter((rule) => rule.isBrokenByTokens ?? rule.isBrokenByAccess);
+    const isFound = ({ name }: { name: string }, findings: readonly { Subject: string }[] = []) =>
+      findings.some(({ Subject }) => Subject === name);
+    await new Doctor(address(), management).until(
+      (each) => rules.every((rule) => isFound(rule, each.get('production')?.Findings)),
+      ...FLAGS,
+    );
+  });
+
+  it('reports a service whose token was deleted, before a write fails', async () => {
+    const [accessor, secret] = [randomUUID(), randomUUID()];
+    await lictor(`acl token create -accessor=${accessor} -secret=${secret} -service-identity=ledger`);
+    await lictor(`services register -token=${secret} -name=ledger`);
+    await until(async () => (await lictor('catalog services')).stdout.includes('ledger'), 'the service is in the catalog');
+    await lictor(`acl token delete -accessor-id=${accessor}`);
+    await until(async () => (await lictor('doctor')).stdout.includes('The token of service "ledger" does not exist'), 'its agent names it');
+    const elsewhere = `doctor -http-addr=${agents[1]?.httpAddress}`;
+    await until(async () => (await lictor(elsewhere)).stdout.includes('holds 1 token that the servers do not know'), 'others count it');
   });
 
   it('refuses to skip a rule that does not exist', async () => {

@@ -127,7 +127,7 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   };
   const surveys = startSurveys(agent, gossip?.pools.lan, surveyDeps);
   onStop(surveys.stop);
-  const productionSurveys = startProductionSurveys(() => agent.config(), gossip?.pools.lan, deps);
+  const productionSurveys = startProductionSurveys(agent, gossip?.pools.lan, deps);
   onStop(productionSurveys.stop);
 
   // 7. gRPC, HTTP and DNS.

@@ -5,7 +5,7 @@ export { checkNodeId, deriveHostNodeId, resolveNodeId } from './node-id.ts';
 export { loadConfig, type LoadEnvironment, type LoadRequest, NOTHING_REQUESTED } from './load.ts';
 export { ALL_OPTIONS, OPTIONS_BY_FLAG } from './options/table.ts';
 export type { Option } from './options/types.ts';
-export { checkProductionFiles, type ClusterSetup, PRODUCTION_RULES } from './production.ts';
+export { checkProductionFiles, type AccessSetup, type ClusterSetup, PRODUCTION_RULES, type ProductionRule } from './production.ts';
 export { findIgnoredKeys, mergeReloaded } from './reloadable.ts';
 export * from './built-config.ts';
 export { acceptingReleasedConfig, completeConfig, overlay, RELEASED_OPTIONS, RELEASED_OPTIONS_BY_FLAG } from './released.ts';

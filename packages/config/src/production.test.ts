@@ -37,9 +37,16 @@ const CASES: readonly (readonly [change: string, broken: readonly string[], base
   ['encrypt_verify_outgoing = false', ['gossip-verify'], CLIENT],
   ['tls { internal_rpc { verify_outgoing = true verify_server_hostname = false } }', ['rpc-outgoing'], CLIENT],
   ['tls { internal_rpc { verify_incoming = false } }', ['rpc-incoming'], SERVER],
-  ['client_addr = "127.0.0.1 10.0.0.5"', ['plain-http'], CLIENT],
+  ['client_addr = "127.0.0.1 10.0.0.5" ports { dns = -1 }', ['plain-http'], CLIENT],
   ['addresses { grpc = "::" } ports { grpc = 8502 }', ['plain-grpc'], CLIENT],
-  ['client_addr = "0.0.0.0" addresses { http = "::1" grpc = "unix:///run/grpc" } ports { https = 8501 grpc = 8502 }', [], SERVER],
+  [
+    'client_addr = "0.0.0.0" addresses { http = "::1" grpc = "unix:///run/grpc" } ports { https = 8501 grpc = 8502 }',
+    ['public-dns', 'https-incoming'],
+    SERVER,
+  ],
+  ['addresses { https = "::" } ports { https = 8501 } tls { https { verify_incoming = true } }', [], SERVER],
+  ['http_config { response_headers { "access-control-allow-origin" = "*" } }', ['cors'], CLIENT],
+  ['http_config { response_headers { "Access-Control-Allow-Origin" = "https://ui.example" } }', [], CLIENT],
   ['tls { https { tls_cipher_suites = "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA" } }', ['tls-ciphers'], CLIENT],
   ['tls { https { tls_cipher_suites = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256" } }', [], CLIENT],
   ['enable_script_checks = true', ['remote-scripts'], CLIENT],
@@ -47,6 +54,7 @@ const CASES: readonly (readonly [change: string, broken: readonly string[], base
   ['disable_remote_exec = false', ['remote-exec'], CLIENT],
   ['enable_debug = true acl { enabled = false }', ['acl', 'debug'], CLIENT],
   ['enable_debug = true', [], CLIENT],
+  ['audit { enabeld = true }', ['audit-log'], CLIENT],
   ['bootstrap_expect = 2', ['servers'], SERVER],
   ['bootstrap_expect = 1', ['bootstrap'], SERVER],
   ['autopilot { min_quorum = 2 }', ['min-quorum'], SERVER],
@@ -78,8 +86,9 @@ describe('the rules for production', () => {
     expect(check('', '', true).broken).toContain('dev-mode');
   });
 
-  it('each have a case', () => {
-    expect(PRODUCTION_RULES.map(({ name }) => name)).toEqual(['dev-mode', ...new Set(CASES.flatMap(([, broken]) => broken))]);
+  it('each have a case, if files can break them', () => {
+    const rules = PRODUCTION_RULES.filter((rule) => rule.isBrokenByAgent ?? rule.isBrokenByCluster);
+    expect(rules.map(({ name }) => name)).toEqual(['dev-mode', ...new Set(CASES.flatMap(([, broken]) => broken))]);
   });
 
   it('leave the settings unchecked that auto_config supplies', () => {

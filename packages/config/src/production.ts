@@ -1,6 +1,7 @@
 // The rules of `validate -production` and `doctor -production`. docs/production.md has a row for each.
 import { normalize } from 'node:path/posix';
 import type { AutopilotFields } from '@lictor/protocol/internal';
+import { AUDIT_LOG_OFF } from './build/audit.ts';
 import type { ListenAddress } from './built-config.ts';
 import type { RuntimeConfig } from './runtime-config.ts';
 import { isLoopbackAddress } from './sockaddr/index.ts';
@@ -15,7 +16,23 @@ export interface ClusterSetup extends Pick<AutopilotFields, 'CleanupDeadServers'
   readonly voters: number;
 }
 
-/** A rule has one of the two tests. Its texts quote no value, so that the name alone can stand for a finding. */
+/** Whether a token in use has more permissions than it should. Only a running agent can resolve its tokens. */
+export interface TokenSetup {
+  readonly hasDefaultToken: boolean;
+  readonly hasManagementToken: boolean;
+  /** Whether another token can write every node or every service. */
+  readonly hasBroadToken: boolean;
+}
+
+/** The access that the cluster's stored data grants, whatever the agents' files say. */
+export interface AccessSetup {
+  readonly hasAnonymousAccess: boolean;
+  readonly allowsAllCalls: boolean;
+  readonly usesAuditMode: boolean;
+  readonly allowsPermissiveTls: boolean;
+}
+
+/** A rule has at least one of the tests. Its texts quote no value, so that the name alone can stand for a finding. */
 export interface ProductionRule {
   /** The name never changes, because scripts skip the rule by it and agents send it to each other. */
   readonly name: string;
@@ -23,8 +40,12 @@ export interface ProductionRule {
   readonly remedy: string;
   /** Whether `auto_config` supplies the setting, so that the files of such a client do not decide the rule. */
   readonly isFetchable?: boolean;
+  /** The option with the addresses that the rule examines. A template in it can give other addresses on the agent's machine. */
+  readonly addressKey?: string;
   readonly isBrokenByAgent?: (agent: AgentSetup) => boolean;
   readonly isBrokenByCluster?: (cluster: ClusterSetup) => boolean;
+  readonly isBrokenByTokens?: (tokens: TokenSetup) => boolean;
+  readonly isBrokenByAccess?: (access: AccessSetup) => boolean;
 }
 
 /** The fewest voters of which one can fail. */
@@ -34,6 +55,8 @@ const SLOW_ELECTION_MS = 5000;
 const TEMPORARY_FOLDER = /^(?:\/private)?\/(?:tmp|var\/tmp|run|var\/run|dev\/shm)(?:\/|$)/;
 /** OpenSSL's names of the CBC suites end in `-SHA`, and those of the others in `-SHA256` or `-SHA384`. */
 const CBC_SUITE = /-SHA(?::|$)/;
+/** Any page can take the origin `null`, by making its requests from a sandboxed frame. */
+const ANY_ORIGIN = /^\s*(?:\*|null)\s*$/;
 
 /** The rules against insecure settings, and from `servers` on those against fragile ones. */
 export const PRODUCTION_RULES: readonly ProductionRule[] = [
@@ -68,13 +91,28 @@ export const PRODUCTION_RULES: readonly ProductionRule[] = [
     problem: "Every caller without a token gets the rights of the agent's default token.",
     remedy: 'Give each program a token of its own, set `acl.tokens.agent` and `acl.tokens.dns`, and remove `acl.tokens.default`.',
     isBrokenByAgent: ({ aclEnabled, tokens }) => aclEnabled && !tokens.default.isEmpty,
+    isBrokenByTokens: ({ hasDefaultToken }) => hasDefaultToken,
   },
   {
     name: 'management-token',
-    problem: 'The agent uses the initial management token, which may do everything, as one of its own tokens.',
-    remedy: 'Put tokens with fewer rights into `acl.tokens`, such as one from `lictor acl token create -node-identity NODE:DATACENTER`.',
+    problem: 'The agent holds a management token, which may do everything, for itself or for a service or check.',
+    remedy:
+      'Use tokens with fewer rights in `acl.tokens` and in registrations, such as one from `lictor acl token create -node-identity NODE:DATACENTER`.',
     isBrokenByAgent: ({ tokens, aclOptions }) =>
       Object.values(tokens).some((token) => !token.isEmpty && token.reveal() === aclOptions.initialManagementToken.reveal()),
+    isBrokenByTokens: ({ hasManagementToken }) => hasManagementToken,
+  },
+  {
+    name: 'broad-token',
+    problem: 'The agent holds a token that can write every node or act as every service.',
+    remedy: 'Give each node and service its own token, from `lictor acl token create` with `-node-identity` or `-service-identity`.',
+    isBrokenByTokens: ({ hasBroadToken }) => hasBroadToken,
+  },
+  {
+    name: 'anonymous-token',
+    problem: 'The anonymous token has permissions, which every caller without a token gets.',
+    remedy: 'Give each program its own token, set `acl.tokens.dns`, and remove the policies, roles and identities of the anonymous token.',
+    isBrokenByAccess: ({ hasAnonymousAccess }) => hasAnonymousAccess,
   },
   {
     name: 'intentions',
@@ -82,6 +120,24 @@ export const PRODUCTION_RULES: readonly ProductionRule[] = [
     remedy: 'Allow the calls that you need, which `lictor intention suggest` lists, and set `default_intention_policy = "deny"`.',
     isFetchable: true,
     isBrokenByAgent: ({ connect, serverSettings }) => connect.enabled && serverSettings.defaultIntentionPolicy === 'allow',
+  },
+  {
+    name: 'allow-all',
+    problem: 'An intention allows calls from every service to every service.',
+    remedy: "Allow the calls that you need, which `lictor intention suggest` lists, and run `lictor intention delete '*' '*'`.",
+    isBrokenByAccess: ({ allowsAllCalls }) => allowsAllCalls,
+  },
+  {
+    name: 'audit-mode',
+    problem: 'Audit mode lets calls through that intentions would deny.',
+    remedy: 'List what is audited with `lictor intention audit`, and enforce each item with `-off`.',
+    isBrokenByAccess: ({ usesAuditMode }) => usesAuditMode,
+  },
+  {
+    name: 'permissive-mtls',
+    problem: 'Services may accept calls without mutual TLS, to which no intention applies.',
+    remedy: 'Remove `MutualTLSMode = "permissive"` from all config entries, and `AllowEnablingPermissiveMutualTLS` from the mesh entry.',
+    isBrokenByAccess: ({ allowsPermissiveTls }) => allowsPermissiveTls,
   },
   {
     name: 'gossip-key',
@@ -114,13 +170,36 @@ export const PRODUCTION_RULES: readonly ProductionRule[] = [
     name: 'plain-http',
     problem: 'The HTTP API listens beyond loopback without TLS, so tokens cross the network in plain text.',
     remedy: 'Set `addresses.http = "127.0.0.1"`, and serve other machines on `ports.https`.',
+    addressKey: 'addresses.http',
     isBrokenByAgent: ({ httpListen }) => httpListen.some(isBeyondLoopback),
   },
   {
     name: 'plain-grpc',
     problem: 'gRPC listens beyond loopback without TLS, so tokens and the keys of proxies cross the network in plain text.',
     remedy: 'Set `addresses.grpc = "127.0.0.1"`, and serve other machines on `ports.grpc_tls`.',
+    addressKey: 'addresses.grpc',
     isBrokenByAgent: ({ grpcListen }) => grpcListen.some(isBeyondLoopback),
+  },
+  {
+    name: 'public-dns',
+    problem: 'DNS listens beyond loopback, so other hosts can look up services, and use any recursors, without a token.',
+    remedy: 'Set `addresses.dns = "127.0.0.1"`. Skip this rule if a firewall admits only your own resolvers.',
+    addressKey: 'addresses.dns',
+    isBrokenByAgent: ({ dnsListen }) => dnsListen.some(isBeyondLoopback),
+  },
+  {
+    name: 'https-incoming',
+    problem: 'HTTPS listens beyond loopback and requires no client certificate, so a stolen token works from any host.',
+    remedy: 'Give the callers certificates from `lictor tls cert create -cli`, and set `tls.https.verify_incoming = true`.',
+    addressKey: 'addresses.https',
+    isBrokenByAgent: ({ httpsListen, http }) => httpsListen.some(isBeyondLoopback) && !http.verifyIncoming,
+  },
+  {
+    name: 'cors',
+    problem: 'Any web page can call the HTTP API through a browser that reaches the agent.',
+    remedy: 'Name one origin in `Access-Control-Allow-Origin` of `http_config.response_headers`, or remove that header.',
+    isBrokenByAgent: ({ http }) =>
+      Object.entries(http.responseHeaders).some(([name, value]) => /^access-control-allow-origin$/i.test(name) && ANY_ORIGIN.test(value)),
   },
   {
     name: 'tls-ciphers',
@@ -146,6 +225,12 @@ export const PRODUCTION_RULES: readonly ProductionRule[] = [
     remedy: 'Remove `enable_debug`. With ACLs, a token with operator:read gets profiles without it.',
     isFetchable: true,
     isBrokenByAgent: ({ enableDebug, aclEnabled }) => enableDebug && !aclEnabled,
+  },
+  {
+    name: 'audit-log',
+    problem: 'The `audit` block is invalid, so the agent writes no audit log.',
+    remedy: 'Fix the mistake that `lictor validate` reports for the block.',
+    isBrokenByAgent: ({ warnings }) => warnings.some((warning) => warning.startsWith(AUDIT_LOG_OFF)),
   },
   {
     name: 'servers',

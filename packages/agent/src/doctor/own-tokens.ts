@@ -7,11 +7,13 @@ import type { Secret } from '@lictor/protocol/internal';
 /** `unknown` means that the servers do not have the token, and `unresolved` that they have not answered in time. */
 type Resolution = Authorizer | 'unknown' | 'unresolved';
 
+export type TokenHolder = Pick<Agent, 'permissions' | 'heldTokens'>;
+
 /** This leaves half of the shortest survey for the network. */
 const RESOLVE_TIMEOUT_MS = 1000;
 
 /** Resolves the tokens that an agent holds. Answers are cached, so one that arrives too late serves the next survey. */
-export async function resolveOwnTokens(agent: Agent, clock: Clock): Promise<(HeldToken & { readonly resolution: Resolution })[]> {
+export async function resolveOwnTokens(agent: TokenHolder, clock: Clock): Promise<(HeldToken & { readonly resolution: Resolution })[]> {
   const { permissions } = agent;
   if (permissions === undefined) return [];
   const held = agent.heldTokens();
@@ -23,7 +25,7 @@ export async function resolveOwnTokens(agent: Agent, clock: Clock): Promise<(Hel
 }
 
 /** Names what holds a deleted or expired token. Such a token causes no error until its next use, which may be the next restart. */
-export async function findUnknownTokens(agent: Agent, clock: Clock): Promise<string[]> {
+export async function findUnknownTokens(agent: TokenHolder, clock: Clock): Promise<string[]> {
   return (await resolveOwnTokens(agent, clock)).filter(({ resolution }) => resolution === 'unknown').map(({ holder }) => holder);
 }
 

@@ -49,7 +49,18 @@ describe('validate -production', () => {
 
   it('passes when the broken rules are skipped', async () => {
     const outcome = await run(['validate', '-production', '-skip=gossip-key', '-skip=rpc-outgoing', file]);
-    expect(outcome).toMatchObject({ exitCode: 0, stdout: 'Configuration is valid for production!\n', stderr: '' });
+    expect(outcome).toMatchObject({ exitCode: 0, stdout: 'Configuration is valid for production!\n' });
+    expect(outcome.stderr).toMatch(/^Not checked, because the cluster stores the settings: .*anonymous-token.*\n$/);
+  });
+
+  it.each([
+    ['addresses { http = TEMPLATE }', 'plain-http'],
+    ['client_addr = TEMPLATE', 'plain-http, public-dns'],
+    ['client_addr = TEMPLATE addresses { http = "127.0.0.1" } ports { grpc = 8502 dns = -1 }', 'plain-grpc'],
+  ])("names the rules that %s leaves to the agent's machine", async (setting, rules) => {
+    const more = join(folder, 'template.hcl');
+    writeFileSync(more, setting.replace('TEMPLATE', JSON.stringify('{{ GetInterfaceIP "absent7" }}')));
+    expect((await run(['validate', '-production', file, more])).stderr).toContain(`address templates depend on the machine: ${rules}.`);
   });
 
   it.each([

@@ -1,5 +1,12 @@
 import { agentEnvironment, isGossipEncrypted } from '@lictor/agent/internal';
-import { checkProductionFiles, loadConfig, NOTHING_REQUESTED, PRODUCTION_RULES, type RuntimeConfig } from '@lictor/config/internal';
+import {
+  checkProductionFiles,
+  loadConfig,
+  NOTHING_REQUESTED,
+  PRODUCTION_RULES,
+  type ProductionRule,
+  type RuntimeConfig,
+} from '@lictor/config/internal';
 import type { InputPlace } from '@lictor/protocol/internal';
 import { CommandFailure, defineCommand, describeError, EXIT } from '../framework/command.ts';
 import { booleanFlag, listFlag, stringFlag } from '../framework/flags.ts';
@@ -36,14 +43,16 @@ Usage: {program} validate [options] FILE_OR_DIRECTORY...
     requireKnownRules(flags.skip);
     // The configuration may be for another machine, so problems that concern only this machine's network are warnings.
     const problems: string[] = [];
+    const templated = new Set<string>();
     const environment = {
       ...agentEnvironment,
       inspect: findWatchProblems,
       onMachineProblem: (problem: string) => void problems.push(`On this machine: ${problem}`),
+      onAddressTemplate: (key: string) => void templated.add(key),
     };
     const config = loadConfig({ ...NOTHING_REQUESTED, configPaths: args, configFormat }, environment);
     if (!flags.quiet) for (const warning of new Set([...problems, ...config.warnings])) printError(io, warning);
-    if (flags.production) requireProductionRules(config, flags, io);
+    if (flags.production) requireProductionRules(config, templated, flags, io);
     if (!flags.quiet) print(io, flags.production ? 'Configuration is valid for production!' : 'Configuration is valid!');
   },
 });
@@ -54,20 +63,27 @@ function requireKnownRules(names: readonly string[]): void {
   if (unknown !== undefined) throw new CommandFailure(`Unknown rule: ${unknown}. The rules are ${known.join(', ')}.`);
 }
 
-/** Prints each broken rule with its remedy. @throws CommandFailure if there is one */
+/**
+ * Prints each broken rule with its remedy, and the rules that the files do not decide.
+ * @param templated the options of `addresses` that depend on a template
+ * @throws CommandFailure if a rule is broken
+ */
 function requireProductionRules(
   config: RuntimeConfig,
+  templated: ReadonlySet<string>,
   { skip, quiet }: { readonly skip: readonly string[]; readonly quiet: boolean },
   io: Io,
 ): void {
   const { broken, unchecked } = checkProductionFiles({ ...config, hasGossipKey: isGossipEncrypted(config) });
-  if (unchecked.length > 0 && !quiet) {
-    const names = unchecked.map(({ name }) => name).join(', ');
-    printError(
-      io,
-      `Not checked, because auto_config supplies the settings: ${names}. Run "${io.program} doctor -production" once the agent runs.`,
-    );
-  }
+  const reportUnchecked = (reason: string, applies: (rule: ProductionRule) => boolean): void => {
+    const rules = PRODUCTION_RULES.filter((rule) => applies(rule) && !broken.includes(rule) && !skip.includes(rule.name));
+    if (rules.length === 0 || quiet) return;
+    const names = rules.map(({ name }) => name).join(', ');
+    printError(io, `Not checked, because ${reason}: ${names}. Run "${io.program} doctor -production" once the agent runs.`);
+  };
+  reportUnchecked('auto_config supplies the settings', (rule) => unchecked.includes(rule));
+  reportUnchecked('address templates depend on the machine', ({ addressKey = '' }) => templated.has(addressKey));
+  reportUnchecked('the cluster stores the settings', (rule) => (rule.isBrokenByTokens ?? rule.isBrokenByAccess) !== undefined);
   const findings = broken.filter(({ name }) => !skip.includes(name));
   if (findings.length === 0) return;
   for (const { name, problem, remedy } of findings) print(io, `${name}: ${problem}\n    Remedy: ${remedy}`);

@@ -12,7 +12,7 @@ const MAX_PORT = 65_535;
 const ANY = new Set(['0.0.0.0', '::', '[::]']);
 
 /** Reads addresses and ports. @throws InputError with Consul's text */
-export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevMode: boolean) {
+export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevMode: boolean, onTemplate?: (key: string) => void) {
   const ports = readPorts(raw, isDevMode);
   const expand = (key: KeyOf<'string'>): readonly string[] => expander.addresses(key, raw.string(key));
   const bindAddress = readBindAddress(raw, expander);
@@ -21,6 +21,7 @@ export function buildAddresses(raw: RawReader, expander: AddressExpander, isDevM
   if (clientAddresses.some((address) => address.startsWith('unix://')))
     throw invalidOption('client_addr', 'cannot be a unix socket: addresses.http can');
   const listen = (key: KeyOf<'string'>, port: number): ListenAddress[] => {
+    if (port > 0 && (raw.string(key) || raw.string('client_addr')).includes('{{')) onTemplate?.(key);
     const own = expand(key);
     const addresses = own.length > 0 ? own : clientAddresses;
     // 0.0.0.0 takes IPv6 too while the port is free there, so it is bound after the IPv6 addresses that are listed with it.

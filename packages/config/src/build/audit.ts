@@ -16,10 +16,12 @@ const auditSink = object({
 const auditBlock = object({ enabled: boolean(), rpc_enabled: boolean(), sink: record(auditSink) });
 
 const DEFAULT_MODE = '0600';
+/** The start of the warning about an invalid block. */
+export const AUDIT_LOG_OFF = 'the audit log is off';
 
 /** Reads the block `audit`. An invalid one is dropped with a warning, because releases started with any. */
 export function buildAudit(raw: RawReader): Pick<RuntimeConfig, 'auditSinks' | 'warnings'> {
-  const ignore = (reason: string): Pick<RuntimeConfig, 'warnings'> => ({ warnings: [`the audit log is off: ${reason}`] });
+  const ignore = (reason: string): Pick<RuntimeConfig, 'warnings'> => ({ warnings: [`${AUDIT_LOG_OFF}: ${reason}`] });
   let audit: schema.Infer<typeof auditBlock>;
   try {
     audit = decode(auditBlock, raw.map('audit'), { unknownKeys: 'error', source: { literalOf: () => undefined } });

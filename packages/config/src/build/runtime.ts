@@ -35,6 +35,8 @@ export interface BuildEnvironment {
   readonly listInterfaces: ListInterfaces;
   /** Receives problems that concern only this machine's network, when the configuration may be for another machine. */
   readonly onMachineProblem?: (problem: string) => void;
+  /** Receives each option of `addresses` whose listener depends on a template, in that option or in `client_addr`. Default: none. */
+  readonly onAddressTemplate?: (key: string) => void;
 }
 
 /** Builds the complete configuration. `validateRuntime` then checks the rules that span several options. @throws InputError */
@@ -43,7 +45,7 @@ export function buildRuntime(raw: RawReader, origins: Origins, environment: Buil
   const dataDir = raw.string('data_dir');
   const datacenter = raw.string('datacenter').toLowerCase();
   const expander = new AddressExpander(environment.listInterfaces, environment.onMachineProblem);
-  const addresses = buildAddresses(raw, expander, environment.isDevMode);
+  const addresses = buildAddresses(raw, expander, environment.isDevMode, environment.onAddressTemplate);
   const [ui, audit] = [buildUi(raw), buildAudit(raw)];
   // Releases started with any value of a setting that had no effect yet, so an unusable value of such a setting gives only a warning.
   const warnings = [...ui.warnings, ...audit.warnings];

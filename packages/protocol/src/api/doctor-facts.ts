@@ -153,4 +153,9 @@ export interface AgentSurvey<Answer = SurveyAnswer> {
 }
 
 /** The names of the rules for production that each agent breaks. They are null for an agent that does not entrust them to its gossip. */
-export type ProductionSurvey = AgentSurvey<{ readonly node: string; readonly brokenRules: readonly string[] | null }>;
+export type ProductionSurvey = AgentSurvey<{
+  readonly node: string;
+  readonly brokenRules: readonly string[] | null;
+  /** Whether the servers have resolved all of the agent's tokens. It is absent for an earlier version, which knows fewer rules. */
+  readonly hasCheckedTokens?: boolean | undefined;
+}>;

@@ -1,12 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { checkProduction, type ProductionFacts } from './doctor-production.ts';
+import { accessSetupOf, checkProduction, type ProductionFacts } from './doctor-production.ts';
 
-const surveyOf = (brokenRules: readonly string[] | null, earlier: readonly string[] = []): Pick<ProductionFacts, 'survey'> => ({
-  survey: { value: { answers: [{ node: 'a', brokenRules }], earlier, silent: [], unknown: [] } },
+const surveyOf = (
+  brokenRules: readonly string[] | null,
+  earlier: readonly string[] = [],
+  tokens: object = { hasCheckedTokens: true },
+): Pick<ProductionFacts, 'survey'> => ({
+  survey: { value: { answers: [{ node: 'a', brokenRules, ...tokens }], earlier, silent: [], unknown: [] } },
 });
 const SOUND: ProductionFacts = {
   ...surveyOf([]),
   members: { value: [] },
+  access: { value: accessSetupOf([], null) },
   cluster: { value: { voters: 3, MinQuorum: 3, CleanupDeadServers: true } },
 };
 
@@ -19,6 +24,9 @@ describe('the check for production', () => {
 
   it.each<[string, Partial<ProductionFacts>]>([
     ['an earlier version', surveyOf([], ['old'])],
+    ['lack some rules', surveyOf([], [], {})],
+    ['not resolved the tokens', surveyOf([], [], { hasCheckedTokens: false })],
+    ['lacks intention:read', { access: { missing: 'the token lacks intention:read' } }],
     ['a later version', surveyOf(['later-rule'])],
     ['not fully encrypted', surveyOf(null)],
     ['failed agents', { members: { value: [{ name: 'b', address: '', isServer: false, status: 'failed' }] } }],

@@ -20,6 +20,7 @@ import {
   type Consistency,
   formatDuration,
   LictorError,
+  NO_TOKEN,
   type RpcMethod,
   type RpcRequest,
   type RpcValue,
@@ -31,7 +32,7 @@ import { type Reply, valueReply } from '../../reply/reply.ts';
 import type { ApiRequest } from '../../request/api-request.ts';
 import { confirmToken } from '../../routing/authorize.ts';
 import { acl, type Route } from '../../routing/route.ts';
-import { checkProduction, type ProductionFacts } from './doctor-production.ts';
+import { ACCESS_KINDS, accessSetupOf, checkProduction, type ProductionFacts } from './doctor-production.ts';
 import { filterRefusals } from './doctor-refusals.ts';
 
 /** It is longer than the default `rpc_hold_timeout`, so that a call usually ends with its own, more telling error. */
@@ -141,8 +142,18 @@ async function gatherSettings(
     ]);
     return { ...autopilot, voters: Object.values(Servers).filter(isVoter).length };
   };
-  const [survey, cluster] = await Promise.all([factOf(readSurvey()), factOf(readCluster())]);
-  return { survey, cluster };
+  const readAccess = async () => {
+    // The servers leave out the entries that a token cannot read, which would look like a pass.
+    requireAccessBelow(await permissions, 'service', '', 'read');
+    requireAccessBelow(await permissions, 'intention', '', 'read');
+    const [anonymous, ...entries] = await Promise.all([
+      reads.read('ACL.ResolveToken', { datacenter: deps.config().datacenter }, NO_TOKEN),
+      ...ACCESS_KINDS.map((kind) => reads.read('ConfigEntry.List', { kind })),
+    ]);
+    return accessSetupOf(entries.flat(), anonymous);
+  };
+  const [survey, cluster, access] = await Promise.all([factOf(readSurvey()), factOf(readCluster()), factOf(readAccess())]);
+  return { survey, cluster, access };
 }
 
 /** The agent resolves a new token only through the leader, so without one it asks any server. */
@@ -164,7 +175,7 @@ async function callOnce<M extends RpcMethod>(
   method: M,
   body: RpcRequest<M>,
   consistency: Consistency,
-  request: ApiRequest,
+  request: Pick<ApiRequest, 'token' | 'signal'>,
   { server, clock }: ApiDeps,
 ): Promise<RpcValue<M>> {
   const timeout = new AbortController();
@@ -195,9 +206,9 @@ class ServerReads {
     this.#deps = deps;
   }
 
-  async read<M extends RpcMethod>(method: M, body: RpcRequest<M>): Promise<RpcValue<M>> {
+  async read<M extends RpcMethod>(method: M, body: RpcRequest<M>, token = this.#request.token): Promise<RpcValue<M>> {
     if (!this.#hasServer) throw new LictorError('unavailable', 'no server answers');
-    const call = (consistency: Consistency) => callOnce(method, body, consistency, this.#request, this.#deps);
+    const call = (consistency: Consistency) => callOnce(method, body, consistency, { token, signal: this.#request.signal }, this.#deps);
     try {
       return await (this.hasLeader
         ? call('default').catch((error: unknown) => (isDenial(error) ? Promise.reject(error) : call('stale')))
