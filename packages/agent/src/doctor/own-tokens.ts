@@ -31,8 +31,7 @@ export async function findUnknownTokens(agent: TokenHolder, clock: Clock): Promi
 
 async function resolve(permissions: TokenPermissions, token: Secret): Promise<Resolution> {
   try {
-    // A cached refusal is confirmed, because the token may have been created since.
-    return unobserved(await permissions.resolve(token).catch(() => permissions.confirm(token)));
+    return unobserved(await permissions.resolve(token));
   } catch (error) {
     return isTokenNotFound(error) ? 'unknown' : 'unresolved';
   }

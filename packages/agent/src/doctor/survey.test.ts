@@ -94,13 +94,14 @@ describe('a survey of the rules for production', () => {
   ])('%s, and always covers the asking agent', async (_title, hcl, brokenRules) => {
     const { pool, requests, listeners } = scriptedPool(['host1', 'old'], (name) => name === 'old' || '{"brokenRules":null}');
     const deps = { clock: new FakeClock(), random: seededRandom(1), logger: silentLogger };
-    const { survey } = startProductionSurveys(() => loadTexts({ '/agent.hcl': hcl }), pool, deps);
+    const agent = { config: () => loadTexts({ '/agent.hcl': hcl }), permissions: undefined, heldTokens: () => [] };
+    const { survey } = startProductionSurveys(agent, pool, deps);
     expect(await survey()).toMatchObject({ answers: [{ node: 'host1', brokenRules: BROKEN }], earlier: ['old'] });
     const sent = await new Promise<Uint8Array>((respond) => listeners[0]?.({ ...requests[0]!, from: 'other', respond }));
-    expect(JSON.parse(Buffer.from(sent).toString())).toEqual({ brokenRules });
+    expect(JSON.parse(Buffer.from(sent).toString())).toEqual({ brokenRules, ...(brokenRules !== null && { hasCheckedTokens: true }) });
   });
 
   it('leaves a quarter of the 1,024 bytes of an answer for the header and the name of the node', () => {
-    expect(JSON.stringify({ brokenRules: PRODUCTION_RULES.map(({ name }) => name) }).length).toBeLessThan(768);
+    expect(JSON.stringify({ brokenRules: PRODUCTION_RULES.map(({ name }) => name), hasCheckedTokens: false }).length).toBeLessThan(768);
   });
 });

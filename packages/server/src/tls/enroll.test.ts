@@ -3,6 +3,7 @@ import { systemClock } from '@lictor/base/system';
 import { createTestCa, type TestCa } from '@lictor/pki/testing';
 import { LictorError, Secret } from '@lictor/protocol/internal';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { createEnrolledCalls } from '../agent-rpc.ts';
 import { AGENT_CALLS, createServerRpcService, ENROLL_CALLS, ENROLL_LIMITS, RpcListener, ServerRpcClient } from '../server-rpc/index.ts';
 import { CALLS } from '../server-rpc/protocol.ts';
 import { QUIET } from '../server-rpc/testing/peers.ts';
@@ -99,6 +100,21 @@ describe('an agent without a certificate', () => {
   it('accepts any server when it has no CA, as in Consul', async () => {
     const { address } = await listen();
     expect(await ask(address, anonymous([]), ENROLL_CALLS)).toBe('enrolment');
+  });
+});
+
+describe('an enrolled agent', () => {
+  it('trusts the CAs that the servers have sent only while its files have none', async () => {
+    const { address } = await listen();
+    const files = { caFile: '', caPath: '', certFile: '', keyFile: '' };
+    const callAfterReload = (caPems: readonly string[]) => {
+      const calls = createEnrolledCalls({ options: EVERYTHING_VERIFIED, files, material: { caPems: [ca.pem], ...NO_CERT } }, QUIET);
+      calls.use({ ...server, manualCaPems: [ca.pem], verifiesServerHostname: true });
+      calls.reloadTls({ caPems, ...NO_CERT });
+      return calls.call(address, 'Status.Leader', {}, {}).finally(() => calls.close());
+    };
+    expect(await callAfterReload([])).toBe('agents');
+    await expect(callAfterReload([(await createAgentCa()).pem])).rejects.toMatchObject({ code: 'unavailable' });
   });
 });
 

@@ -6,7 +6,9 @@ const REMEDY = 'Register each service or check again with a valid token. If the 
 /** Reports deleted and expired tokens that agents still hold, before a refused write makes the catalog wrong. */
 export function findUnknownTokens(facts: Facts, checkRun: CheckRun): void {
   for (const { node, vitals, unknownTokenHolders: holders = [] } of checkRun.readAnswers(facts.survey)) {
-    const { unknownTokens = 0 } = vitals;
+    const { unknownTokens = 0, syncError } = vitals;
+    // A denied sync has its own finding, which asks for new tokens too.
+    if (syncError === 'permission-denied') continue;
     if (holders.length > 0) {
       checkRun.add('warning', node, `The token of ${listOf(holders)} does not exist, so its next use will fail.`, REMEDY);
     } else if (unknownTokens > 0) {
