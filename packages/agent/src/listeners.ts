@@ -21,6 +21,7 @@ export interface ServedParts {
   readonly logs: LogHub;
   readonly surveyAgents: ApiDeps['surveyAgents'];
   readonly surveyProduction: ApiDeps['surveyProduction'];
+  readonly surveySecretUsage: ApiDeps['surveySecretUsage'];
 }
 
 export interface ListenerDeps extends CommonDeps {
@@ -73,7 +74,7 @@ async function startGrpc({ agent, role, gossip }: ServedParts, { onStop, logger,
 }
 
 async function startHttp(
-  { agent, role, logs, surveyAgents, surveyProduction }: ServedParts,
+  { agent, role, logs, surveyAgents, surveyProduction, surveySecretUsage }: ServedParts,
   grpcPorts: GrpcPorts,
   { onStop, logger, ...deps }: ApiListenerDeps,
 ): Promise<void> {
@@ -87,6 +88,7 @@ async function startHttp(
     logs,
     surveyAgents,
     surveyProduction,
+    surveySecretUsage,
     metricsView: deps.metrics,
     ...(role.httpsIdentity !== undefined && { httpsIdentity: role.httpsIdentity }),
     stats: () => collectStats(agent, role.stats()),

@@ -7,6 +7,7 @@ import { API_VERSION, InputError, LictorError } from '@lictor/protocol/internal'
 import { formatInterval, type LogHub } from '@lictor/telemetry';
 import { reportCertificateExpiry } from './certificate-expiry.ts';
 import { startProductionSurveys } from './doctor/production.ts';
+import { startUsageSurveys } from './doctor/secret-usage.ts';
 import { startSurveys } from './doctor/survey.ts';
 import { type Gossip, startGossip } from './gossip/index.ts';
 import { type ListenerDeps, startListeners } from './listeners.ts';
@@ -129,10 +130,12 @@ async function runPhases(options: ProcessAgentOptions, onStop: Startup['onStop']
   onStop(surveys.stop);
   const productionSurveys = startProductionSurveys(agent, gossip?.pools.lan, deps);
   onStop(productionSurveys.stop);
+  const usageSurveys = startUsageSurveys(agent, gossip?.pools.lan, deps);
+  onStop(usageSurveys.stop);
 
   // 7. gRPC, HTTP and DNS.
   const served = { agent, role, gossip, logs, surveyAgents: surveys.survey, surveyProduction: productionSurveys.survey };
-  await startListeners(served, { ...deps, onStop }, options.threads);
+  await startListeners({ ...served, surveySecretUsage: usageSurveys.survey }, { ...deps, onStop }, options.threads);
 
   // 8. Joining, which goes on in the background.
   onStop(() => service?.stopping());

@@ -10,7 +10,15 @@ import type { GrpcPorts } from './grpc/ports.ts';
 import type { ApiDeps as CompleteApiDeps } from './http/deps.ts';
 import * as http from './http/server.ts';
 
-type LaterDep = 'proxySnapshots' | 'proxyStreams' | 'surveyAgents' | 'surveyProduction' | 'traffic' | 'grpcPorts' | 'tls';
+type LaterDep =
+  | 'proxySnapshots'
+  | 'proxyStreams'
+  | 'surveyAgents'
+  | 'surveyProduction'
+  | 'surveySecretUsage'
+  | 'traffic'
+  | 'grpcPorts'
+  | 'tls';
 
 /** Controls the agent's process. */
 export interface AgentLifecycle extends Omit<contracts.AgentLifecycle, 'ignoredKeys'> {
@@ -30,6 +38,8 @@ export interface ApiDeps extends Omit<CompleteApiDeps, LaterDep | 'config' | 'li
   readonly surveyAgents?: CompleteApiDeps['surveyAgents'] | undefined;
   /** When absent, the doctor's check for production is incomplete. */
   readonly surveyProduction?: CompleteApiDeps['surveyProduction'] | undefined;
+  /** When absent, /v1/agent/lictor/secret-usage fails. */
+  readonly surveySecretUsage?: CompleteApiDeps['surveySecretUsage'] | undefined;
   /** When absent, reports of traffic are refused. */
   readonly traffic?: contracts.TrafficMeters | undefined;
   /** When absent, the configured ports are shown. */
@@ -78,6 +88,8 @@ export function completeApiDeps(deps: ApiDeps): CompleteApiDeps {
     proxySnapshots: deps.proxySnapshots ?? { follow: noSnapshots },
     proxyStreams: deps.proxyStreams ?? new Set(),
     surveyAgents: () => deps.surveyAgents?.() ?? Promise.reject(new Error('this agent cannot ask the others')),
+    surveySecretUsage: (asked: readonly string[]) =>
+      deps.surveySecretUsage?.(asked) ?? Promise.reject(new Error('this agent cannot ask the others')),
     surveyProduction: () => deps.surveyProduction?.() ?? Promise.reject(new Error('this agent cannot ask the others')),
     traffic: deps.traffic ?? { meterOf: () => undefined },
     grpcPorts: deps.grpcPorts ?? deps.config().ports,

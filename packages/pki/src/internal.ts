@@ -26,3 +26,4 @@ export { MACHINE_TRUST, machineCas, type OutgoingTlsOptions, tlsOptionsForUrl, T
 export { cleanRootBundle, findSignerFault, findSignerProblem } from './verify/signer.ts';
 export { TrustBundle } from './verify/trust-bundle.ts';
 export { verifyPeer } from './verify/verify-peer.ts';
+export { SECRET_FINGERPRINT, secretFingerprint } from './secret-fingerprint.ts';

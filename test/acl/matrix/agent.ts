@@ -52,6 +52,7 @@ export const agentTrials: Trials<'/v1/agent/' | '/debug/'> = {
   },
   'PUT /v1/agent/lictor/proxy-ready/': SERVICE_WRITE,
   'GET /v1/agent/lictor/doctor': { needs: ['operator:read', 'node:read'], shows: 'the clocks agree' },
+  'GET /v1/agent/lictor/secret-usage': { needs: ['acl:write'] },
   'GET /v1/agent/lictor/proxies': {
     needs: ['service:write reported'],
     given: put('/v1/agent/service/register', { Kind: 'mesh-gateway', Name: 'reported', Port: 1 }),

@@ -63,13 +63,18 @@ function* describeFiles(stanzas: Readonly<Record<string, Material>>): Steps<Cert
   for (const [stanza, { certPem, caPems }] of Object.entries(stanzas)) {
     note('certificate', stanza, livesOf(certPem).sort(byEnd).at(0));
     const authorities: CertificateLife[] = [];
-    for (const pem of caPems.flatMap((bundle) => bundle.split(/(?<=-----END CERTIFICATE-----)/))) {
+    for (const pem of caPems.flatMap(splitBundle)) {
       authorities.push(...livesOf(pem));
       yield;
     }
     note('CA', stanza, authorities.sort(byEnd).at(-1));
   }
   return [...found.values()];
+}
+
+/** Splits PEM into its certificates without parsing them, so that a large bundle can be read in steps. */
+export function splitBundle(bundle: string): string[] {
+  return bundle.split(/(?<=-----END CERTIFICATE-----)/).filter((pem) => pem.trim() !== '');
 }
 
 function byEnd(one: CertificateLife, other: CertificateLife): number {

@@ -23,13 +23,13 @@ const NAMES_PER_QUERY = 4;
 
 /**
  * Answers the queries of one name from all members, this one included.
- * @param read gets the monotonic time at which the query arrived, and returns the answer, which is sent as JSON
+ * @param read gets the monotonic time at which the query arrived and its question, and returns the answer, which is sent as JSON
  * @returns the function that ends it
  */
 export function answerQueries(
   pool: SurveyPool,
   queryName: string,
-  read: (receivedMs: number) => Promise<object>,
+  read: (receivedMs: number, question: string) => Promise<object>,
   { clock, random, logger }: CommonDeps,
 ): () => void {
   const stopped = new AbortController();
@@ -37,7 +37,7 @@ export function answerQueries(
     const receivedMs = clock.monotonic();
     const spreadMs = payload.length < 2 ? 0 : Math.min(MAX_SPREAD_MS, Buffer.from(payload).readUint16BE());
     if (spreadMs > 0) await sleep(clock, random.float() * spreadMs, AbortSignal.any([stopped.signal]));
-    return Buffer.from(JSON.stringify(await read(receivedMs)));
+    return Buffer.from(JSON.stringify(await read(receivedMs, Buffer.from(payload).subarray(2).toString())));
   };
   const unsubscribe = pool.onQuery((query) => {
     if (query.name !== queryName) return;
@@ -62,6 +62,7 @@ export async function askMembers<Answer extends { readonly node: string }>(
   queryName: string,
   clock: Clock,
   parse: (value: unknown, member: Member, sentMs: number) => Answer | undefined,
+  question = '',
 ): Promise<AgentSurvey<Answer>> {
   const listAlive = () => new Map(pool.members().flatMap((member) => (member.status === 'alive' ? [[member.name, member]] : [])));
   const members = listAlive();
@@ -74,7 +75,7 @@ export async function askMembers<Answer extends { readonly node: string }>(
       const answer = member && parse(maybeParseJson(Buffer.from(payload).toString()), member, sentMs);
       if (answer !== undefined) answers.set(from, answer);
     };
-    const payload = Buffer.alloc(2);
+    const payload = Buffer.concat([Buffer.alloc(2), Buffer.from(question)]);
     payload.writeUint16BE(spreadMs);
     const request = { name: queryName, payload, timeoutMs: Math.max(MIN_TIMEOUT_MS, pool.queryTimeoutMs) + spreadMs };
     if (nodes === undefined) await pool.query(request, onResponse, { enough: members.size });

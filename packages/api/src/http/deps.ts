@@ -1,7 +1,7 @@
 import type { RequestListener } from 'node:http';
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import type { AgentTlsStore, RuntimeConfig } from '@lictor/config/internal';
-import type { AgentSurvey, ProductionSurvey, Secret, ServerRpc } from '@lictor/protocol/internal';
+import type { AgentSurvey, ProductionSurvey, SecretUsage, Secret, ServerRpc } from '@lictor/protocol/internal';
 import type {
   AgentCache,
   AgentLifecycle,
@@ -60,6 +60,8 @@ export interface ApiDeps {
   readonly surveyAgents: () => Promise<AgentSurvey>;
   /** Asks all agents of the datacenter which rules for production they break. */
   readonly surveyProduction: () => Promise<ProductionSurvey>;
+  /** Asks all agents of the datacenter which of these tokens and certificates they use. */
+  readonly surveySecretUsage: (fingerprints: readonly string[]) => Promise<SecretUsage>;
   /** Gets the calls that proxies report. */
   readonly traffic: TrafficMeters;
   /** Records every request. When present, no answer is cached, so that each request passes here. */

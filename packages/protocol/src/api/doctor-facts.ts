@@ -159,3 +159,11 @@ export type ProductionSurvey = AgentSurvey<{
   /** Whether the servers have resolved all of the agent's tokens. It is absent for an earlier version, which knows fewer rules. */
   readonly hasCheckedTokens?: boolean | undefined;
 }>;
+
+/** The most fingerprints in one question about `SecretUsage`, which must fit into a gossip query. */
+export const MAX_FINGERPRINTS = 16;
+
+/** The answer of GET /v1/agent/lictor/secret-usage: the agents that have answered, each with the requested fingerprints that it uses. */
+export interface SecretUsage {
+  readonly Agents: readonly { readonly Node: string; readonly Fingerprints: readonly string[] }[];
+}

@@ -154,6 +154,9 @@ export const SCHEMAS = {
     { ...hidden, Denied: pairsWithReasons },
   ),
   StrictService: objectOf<StrictService>({ Name: text, IsHttp: boolean, VirtualIP: text, ManualVirtualIPs: texts }),
+  SecretUsage: objectOf<api.SecretUsage>({
+    Agents: listOf(objectOf<api.SecretUsage['Agents'][number]>({ Node: text, Fingerprints: texts })),
+  }),
   DoctorReport: objectOf<api.DoctorReport>({
     Datacenter: text,
     Node: text,

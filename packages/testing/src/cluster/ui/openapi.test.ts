@@ -105,6 +105,7 @@ describe('api/openapi.json', () => {
       path: '/',
       header: 'accept: text/plain',
       status: '5xx',
+      fingerprint: '0123456789abcdef',
       outcome: 'trouble',
     };
     for (const { operationId, method, path, parameters = [], requestBody, responses } of operations) {

@@ -1,6 +1,7 @@
 import { agentChecksRoutes } from './checks.ts';
 import { createAgentConnectRoutes } from './connect.ts';
 import { agentDoctorRoutes } from './doctor.ts';
+import { agentSecretUsageRoutes } from './secret-usage.ts';
 import { agentHealthRoutes } from './health.ts';
 import { agentLifecycleRoutes } from './lifecycle.ts';
 import { agentTelemetryRoutes } from './telemetry.ts';
@@ -18,5 +19,6 @@ export const createAgentRoutes = () => [
   ...agentChecksRoutes,
   ...createAgentConnectRoutes(),
   ...agentDoctorRoutes,
+  ...agentSecretUsageRoutes,
   ...agentProxiesRoutes,
 ];
