@@ -1,26 +1,17 @@
 /** Runs the commands that `init` prints, from a workstation and over IPv6. test/release has the guide with systemd and IPv4. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { canPaste, createSandbox } from '../support/paste.ts';
-import { LICTOR, run, until } from '../support/process.ts';
-
-const PATH = [join(import.meta.dirname, 'bin'), dirname(LICTOR), process.env['PATH']].join(':');
-const PRINTED_COMMAND = /^ {5}\S.*/gm;
-const PATIENT = { retryErrors: true };
+import { canPaste } from '../support/paste.ts';
+import { until } from '../support/process.ts';
+import { commandsIn, createWorkstation, PATIENT } from './workstation.ts';
 
 it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed as init prints', { timeout: 300_000 }, async () => {
-  const { folder, enter } = await createSandbox();
-  const sh = async (script: string): Promise<string> => {
-    const { code, stdout, stderr } = await run('env', [...enter, 'sh', '-ec', script], { env: { PATH } });
-    if (code !== 0) throw new Error(`${script}\n${stdout}${stderr}`);
-    return stdout + stderr;
-  };
-  const asOperator = (script: string) => sh(`. ./lictor-cluster/operator/env; ${script}`);
+  const { folder, sh, asOperator } = await createWorkstation();
   /** The last command is the doctor's. It waits for the catalog, because the stand-in of systemd does not wait for the agents. */
   const follow = async (printed: string, nodes: readonly string[]): Promise<void> => {
-    const commands = [...(printed.match(PRINTED_COMMAND) ?? [])];
+    const commands = commandsIn(printed);
     const doctor = commands.pop() ?? '';
     await sh(commands.join('\n'));
     const logOf = (node: string) => readFileSync(join(folder, 'machines', node, 'agent.log'), 'utf8');
@@ -31,7 +22,6 @@ it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed 
     );
     expect(await until(() => asOperator(`${doctor} -fail-on info`), 'the doctor is content', PATIENT)).toContain('No findings.');
   };
-  await sh('ip link add lan type bridge mcast_snooping 0; ip address add fd00::99/64 dev lan nodad; ip link set lan up');
 
   const servers = '-server s1=fd00::1 -server s2=fd00::2 -server s3=fd00::3';
   await follow(await sh(`lictor init ${servers} -client c1=fd00::4 -client c2=fd00::5`), ['1', '2', '3', '4', '5']);
@@ -61,10 +51,16 @@ it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed 
   await expect(sh(`lictor init -dir other ${servers}; other/s1/install.sh root@fd00::1`)).rejects.toThrow('another node or cluster');
   expect(await sh('lictor init -dir other -client c9=fd00::9')).toMatch(/lictor init tokens -dir=other.*tokens do not exist yet/s);
 
+  // A new node gets the cluster's gossip key, not an outdated one from the folder.
+  await sh('lictor keygen >lictor-cluster/operator/gossip.key');
   const added = await sh('lictor init -server s4=fd00::6');
   expect(added).toContain('Created the tokens of s4.');
+  // A busy member can miss the keyring's query, which `init tokens` repeats.
+  const compareKeys = 'cmp lictor-cluster/s1/gossip.key lictor-cluster/s4/gossip.key || { lictor init tokens; false; }';
+  await until(() => sh(compareKeys).then(() => true), "s4 has the cluster's key", PATIENT);
   await follow(added, ['6']);
   expect(await asOperator('lictor operator raft list-peers')).toMatch(/^s4 /m);
+  expect(await sh('cat machines/4/etc/lictor.d/agent.hcl')).toMatch(/^retry_join.*fd00::6/m);
 
   // A renewal reaches the port of Raft, and keeps what was edited on the machine.
   await sh('echo "# edited" >>machines/2/etc/lictor.d/agent.hcl');

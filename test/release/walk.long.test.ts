@@ -66,9 +66,9 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
   });
 
   it('sees a call denied, and then allowed', async () => {
-    const [tokens, api, web, denied, allow, allowed] = blocksOf(GUIDE, 'Connect two services');
+    const [add, denied, allow, allowed] = blocksOf(GUIDE, 'Connect two services');
     await machines.run('c2', `echo ${ANSWER} >/srv/index.html; systemd-run busybox httpd -f -p 127.0.0.1:8080 -h /srv`);
-    for (const block of [tokens, api, web]) await paste(block);
+    await paste(add);
     const outputs: string[] = [];
     const logAfterCall = async (): Promise<string> => {
       outputs.push((await machines.attempt('c1', denied?.commands ?? '')).stdout);

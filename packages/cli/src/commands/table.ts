@@ -114,6 +114,8 @@ export const commandTable: CommandTable = {
   info: localAgent('infoCommand', 'Show internal figures of the agent'),
   init: init('command', 'Write the files of a secure cluster, or add a node'),
   'init renew': init('renewCommand', 'Renew the certificates of the servers and the operator'),
+  'init rotate': init('rotateCommand', 'Replace a key, token or CA without downtime'),
+  'init service': init('serviceCommand', 'Add a service with its own token'),
   'init tokens': init('tokensCommand', 'Create the tokens of the nodes in the running cluster'),
   intention: group('intention', 'Allow or deny connections between services'),
   'intention audit': ownFile('Report denials without enforcing them', () => import('./intention/audit.ts')),

@@ -3,6 +3,10 @@ import { type Cluster, type ClusterNode, HTTPS_PORT, isFirstServer, serversOf } 
 /** The folders that the packages and their systemd units use. */
 export const CONFIG_DIR = '/etc/lictor.d';
 const DATA_DIR = '/var/lib/lictor';
+/** The agent and the node proxy read a service's token from the same file in this folder. */
+export const SERVICE_TOKEN_DIR = '/etc/lictor/service-tokens';
+
+const JOINS_ONLY = '# This server joins an existing cluster, so it has no bootstrap_expect.';
 
 const CLIENT_SETTINGS = `# The agent gets its certificate from the servers, and renews it by itself.
 auto_encrypt { tls = true }
@@ -17,14 +21,13 @@ tls {
 
 /** Returns the configuration of a node's agent in HCL. It contains no secret. */
 export function renderAgentConfig(cluster: Cluster, node: ClusterNode): string {
-  const peers = serversOf(cluster).filter(({ name }) => name !== node.name);
   return `# Written by \`lictor init\`. Files whose names sort after this one's take precedence.
 datacenter = "${cluster.datacenter}"
 node_name  = "${node.name}"
 server     = ${node.role === 'server'}
 data_dir   = "${DATA_DIR}"
 bind_addr  = "${node.address}"
-retry_join = [${peers.map(({ address }) => `"${address}"`).join(', ')}]
+retry_join = [${quotedPeersOf(cluster, node).join(', ')}]
 encrypt    = { file = "gossip.key" }
 
 # Plain HTTP and DNS serve only the programs of this machine.
@@ -48,10 +51,27 @@ telemetry { prometheus_retention_time = "5m" }
 ${node.role === 'server' ? renderServerSettings(cluster, node) : CLIENT_SETTINGS}`;
 }
 
+/** Adds the cluster's later servers to an existing configuration. It changes single lines, because the operator may have edited others. */
+export function updateAgentConfig(text: string, cluster: Cluster, node: ClusterNode): string {
+  const atLeast = (count: number) => (written: string) => String(Math.max(Number(written), count));
+  const withPeers = (written: string) => [...new Set([...(written.match(/"[^"]+"/g) ?? []), ...quotedPeersOf(cluster, node)])].join(', ');
+  const joining = text.replace(/(?<=^retry_join *= \[)(?:"[\w.:-]+",? *)*(?=\])/m, withPeers);
+  if (!isFirstServer(cluster, node)) return joining;
+  const count = cluster.firstServers.length;
+  return joining
+    .replace(JOINS_ONLY, `bootstrap_expect = ${count}`)
+    .replace(/(?<=^bootstrap_expect *= )[1-9]\d*/m, atLeast(count))
+    .replace(/(?<=^autopilot \{ min_quorum = )\d+/m, atLeast(count));
+}
+
+function quotedPeersOf(cluster: Cluster, node: ClusterNode): string[] {
+  return serversOf(cluster)
+    .filter(({ name }) => name !== node.name)
+    .map(({ address }) => `"${address}"`);
+}
+
 function renderServerSettings(cluster: Cluster, node: ClusterNode): string {
-  const formation = isFirstServer(cluster, node)
-    ? `bootstrap_expect = ${cluster.firstServers.length}`
-    : '# This server joins an existing cluster, so it has no bootstrap_expect.';
+  const formation = isFirstServer(cluster, node) ? `bootstrap_expect = ${cluster.firstServers.length}` : JOINS_ONLY;
   return `auto_encrypt { allow_tls = true }
 tls {
   defaults {

@@ -16,7 +16,7 @@ export interface ClusterNode {
  */
 export interface Cluster {
   readonly datacenter: string;
-  /** The names of the servers that form the cluster. Later servers only join it, so they can never form a second one. */
+  /** The names of the servers that can form the cluster, oldest first. Other servers only join it, so they can never form a second one. */
   readonly firstServers: readonly string[];
   readonly nodes: readonly ClusterNode[];
 }
@@ -25,6 +25,8 @@ export interface Cluster {
 export const OPERATOR = 'operator';
 export const HTTPS_PORT = 8501;
 
+/** The fewest servers of which one can fail. */
+const MIN_FIRST_SERVERS = 3;
 const DEFAULT_DATACENTER = 'dc1';
 /** Node identities of tokens allow no capitals. */
 const LABEL = /^[a-z\d](?:[a-z\d-]*[a-z\d])?$/;
@@ -76,6 +78,34 @@ export function planCluster(existing: Cluster | undefined, datacenter: string, r
     throw new CommandFailure(`This folder belongs to the datacenter ${cluster.datacenter}. Name another folder with -dir.`);
   }
   return cluster;
+}
+
+/**
+ * Lets all servers take part in forming the cluster, if its first servers are too few or one has been replaced. A single first server would
+ * form a second cluster whenever it starts without data, and an incomplete set could not form one for restoring a backup.
+ */
+export function widenFirstServers(cluster: Cluster): Cluster {
+  const { firstServers } = cluster;
+  const names = serversOf(cluster).map(({ name }) => name);
+  const remaining = firstServers.filter((name) => names.includes(name));
+  const isSound = remaining.length >= Math.max(MIN_FIRST_SERVERS, firstServers.length);
+  return isSound || names.length < firstServers.length ? cluster : { ...cluster, firstServers: [...new Set([...remaining, ...names])] };
+}
+
+/** @throws CommandFailure */
+export function mustFindNode({ nodes }: Cluster, name: string): ClusterNode {
+  const node = nodes.find((each) => each.name === name);
+  if (node === undefined) throw new CommandFailure(`There is no node ${JSON.stringify(name)}. The nodes are ${namesOf(nodes)}.`);
+  return node;
+}
+
+export function namesOf(nodes: readonly ClusterNode[]): string {
+  return nodes.map(({ name }) => name).join(', ');
+}
+
+/** Returns the names of all subfolders. */
+export function holdersOf({ nodes }: Cluster): string[] {
+  return [OPERATOR, ...nodes.map(({ name }) => name)];
 }
 
 export function serversOf({ nodes }: Pick<Cluster, 'nodes'>): ClusterNode[] {

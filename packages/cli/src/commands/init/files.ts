@@ -5,7 +5,7 @@ import { createGossipKey } from '../keygen.ts';
 import { renderAgentConfig } from './agent-config.ts';
 import { createCa, createCertificate, type IssueDeps } from './certificates.ts';
 import { type Cluster, type ClusterNode, formatNode, HTTPS_PORT, serversOf } from './cluster.ts';
-import { tokensOf } from './grants.ts';
+import { nodeGrantsOf } from './grants.ts';
 import { renderInstallScript } from './install-script.ts';
 
 /** The texts of a folder's files, by name. */
@@ -18,11 +18,12 @@ export interface SharedSecrets {
   readonly gossipKey: string;
 }
 
-export async function createOperatorFiles({ datacenter, firstServers }: Cluster, deps: IssueDeps): Promise<Files> {
+export async function createOperatorFiles(cluster: Cluster, deps: IssueDeps): Promise<Files> {
+  const { datacenter } = cluster;
   const key = await generatePrivateKey();
   const caPem = createCa(datacenter, key, deps);
   return {
-    'cluster.json': `${JSON.stringify({ datacenter, firstServers })}\n`,
+    'cluster.json': renderClusterFile(cluster),
     'ca.pem': caPem,
     'ca-key.pem': key.pem.reveal(),
     'gossip.key': `${createGossipKey(deps.random)}\n`,
@@ -38,9 +39,13 @@ export async function createNodeFiles(cluster: Cluster, node: ClusterNode, share
     'install.sh': renderInstallScript(cluster, node),
     'ca.pem': shared.caPem,
     'gossip.key': shared.gossipKey,
-    ...Object.fromEntries(tokensOf(cluster, node).map(({ file }) => [file, `${randomUuid(deps.random)}\n`])),
+    ...Object.fromEntries(nodeGrantsOf(cluster, node).map(({ file }) => [file, `${randomUuid(deps.random)}\n`])),
     ...(node.role === 'server' && (await createKeyPair(cluster.datacenter, node, shared.signer, deps))),
   };
+}
+
+export function renderClusterFile({ datacenter, firstServers }: Cluster): string {
+  return `${JSON.stringify({ datacenter, firstServers })}\n`;
 }
 
 /** Returns the shell commands that make later commands act as the operator. @param folder the absolute path of the operator's folder */
@@ -60,13 +65,14 @@ export function renderEnvironment(cluster: Cluster, folder: string): string {
 
 /** Returns the addresses of the servers' API. Those of later servers come last, because they may not run yet. */
 export function serverUrlsOf(cluster: Cluster): string[] {
-  const rank = ({ name }: ClusterNode): number => (cluster.firstServers.includes(name) ? 0 : 1);
+  const { firstServers } = cluster;
+  const rank = ({ name }: ClusterNode): number => (firstServers.includes(name) ? firstServers.indexOf(name) : firstServers.length);
   return serversOf(cluster)
     .sort((a, b) => rank(a) - rank(b))
     .map(({ address }) => `https://${joinHostPort(address, HTTPS_PORT)}`);
 }
 
-async function createKeyPair(datacenter: string, holder: ClusterNode | 'operator', signer: Signer, deps: IssueDeps): Promise<Files> {
+export async function createKeyPair(datacenter: string, holder: ClusterNode | 'operator', signer: Signer, deps: IssueDeps): Promise<Files> {
   const key = await generatePrivateKey();
   return { 'cert.pem': createCertificate({ datacenter, holder, key }, signer, deps), 'key.pem': key.pem.reveal() };
 }

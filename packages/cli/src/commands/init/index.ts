@@ -6,16 +6,19 @@ import { defineCommand, describeError, limitArguments, withErrorPrefix } from '.
 import { booleanFlag, durationFlag, listFlag, stringFlag } from '../../framework/flags.ts';
 import { type Io, print, printError } from '../../framework/io.ts';
 import { certificateEndMs, createCertificate } from './certificates.ts';
-import { type Cluster, type ClusterNode, OPERATOR, parseNode, planCluster, serversOf, warnOfServerCount } from './cluster.ts';
+import { type Cluster, namesOf, OPERATOR, parseNode, planCluster, serversOf, warnOfServerCount, widenFirstServers } from './cluster.ts';
 import { createNodeFiles, createOperatorFiles } from './files.ts';
 import { ClusterFolder } from './folder.ts';
+import { followGossipKey } from './gossip-key.ts';
 import { Servers } from './servers.ts';
-import { DEFAULT_DIR, renderRenewalSteps, renderStartSteps } from './steps.ts';
+import { addressFlag, dirFlag, maybeCreateTokens, openCluster, READ_ERROR, WRITE_ERROR } from './shared.ts';
+import { renderRenewalSteps, renderStartSteps, renderUpdateSteps } from './steps.ts';
+import { createTokens, grantsOf } from './tokens.ts';
 
-const READ_ERROR = "Error reading the cluster's folder";
+export { command as rotateCommand } from './rotate/index.ts';
+export { command as serviceCommand } from './service.ts';
+
 const DEFAULT_WAIT_MS = 120_000;
-
-const dirFlag = stringFlag(`Keep the cluster's files in this folder. Default: ${DEFAULT_DIR}.`, DEFAULT_DIR, 'path');
 
 export const command = defineCommand({
   usage: `
@@ -30,8 +33,9 @@ Usage: {program} init [options]
       $ {program} init -server s1=10.0.0.1 -server s2=10.0.0.2 \\
           -server s3=10.0.0.3 -client c1=10.0.0.4
 
-  Run it again to add nodes. It creates their tokens if it reaches a server, and
-  never changes a secret or the folder of an existing node.
+  Run it again to add nodes. If it reaches a server, it creates their tokens and
+  takes the gossip key from the cluster. New servers are added to the
+  configuration of the existing nodes.
 
       $ {program} init -client c2=10.0.0.5
 `,
@@ -47,24 +51,33 @@ Usage: {program} init [options]
     const requested = (['server', 'client'] as const).flatMap((role) => flags[role].map((text) => parseNode(role, text, `-${role}`)));
     const folder = new ClusterFolder(io, flags.dir);
     const existing = await withErrorPrefix(READ_ERROR, async () => folder.readCluster());
-    const cluster = planCluster(existing, flags.datacenter, requested);
+    const cluster = widenFirstServers(planCluster(existing, flags.datacenter, requested));
     const added = cluster.nodes.filter((node) => !existing?.nodes.includes(node));
     const warning = warnOfServerCount(cluster);
     if (warning !== undefined) printError(io, `Warning: ${warning}`);
 
-    await withErrorPrefix("Error writing the cluster's folder", async () => {
+    await withErrorPrefix(WRITE_ERROR, async () => {
       const deps = { nowMs: systemClock.now(), random: systemRandom };
       if (existing === undefined) folder.create(OPERATOR, await createOperatorFiles(cluster, deps));
       const shared = await folder.readSharedSecrets(deps.nowMs);
       for (const node of added) folder.create(node.name, await createNodeFiles(cluster, node, shared, deps));
-      folder.writeEnvironment(cluster);
+      folder.writeServers(cluster);
     });
     print(io, added.length === 0 ? `${flags.dir} has all nodes already.` : `Wrote the folders of ${namesOf(added)} to ${flags.dir}.`);
     if (existing === undefined) print(io, `Keep ${flags.dir} private and back it up: it has the key of the CA and the management token.`);
 
     const callsServers = existing !== undefined && added.length > 0 && !flags.offline;
-    const hasTokens = callsServers && (await maybeCreateTokens(folder, cluster, added, io));
-    print(io, renderStartSteps(cluster, added.length > 0 ? added : cluster.nodes, hasTokens, { program: io.program, dir: flags.dir }));
+    const servers = new Servers(folder, cluster, { address: '', waitMs: 0, clock: systemClock, signal: io.signal });
+    const grants = grantsOf({ folder, cluster }, added);
+    const hasTokens = callsServers && (await maybeCreateTokens(servers, grants, grants, io));
+    if (hasTokens) {
+      print(io, `Created the tokens of ${namesOf(added)}.`);
+      await maybeFollowGossipKey(servers, io);
+    }
+    const nodes = added.length > 0 ? added : cluster.nodes;
+    const changed = folder.changedNodes(cluster).filter((node) => !nodes.includes(node));
+    const addsServers = serversOf({ nodes }).some(({ name }) => existing?.firstServers.includes(name) === false);
+    print(io, renderStartSteps(cluster, { nodes, changed, hasTokens, addsServers }, { program: io.program, dir: flags.dir }));
   },
 });
 
@@ -73,33 +86,41 @@ export const tokensCommand = defineCommand({
 Usage: {program} init tokens [options]
 
   Creates the tokens whose secrets "init" has written: the management token, and
-  those of each node that has a folder. It waits for a leader first, and at the
-  end until the servers have synced with their tokens. Existing tokens stay as
-  they are, so the command can be repeated.
+  those of each node and service. It waits for a leader first, and at the end
+  until the servers have synced with their tokens. Existing tokens stay as they
+  are, so the command can be repeated. A deleted token gets a new secret, because
+  the old one may have leaked.
 
   It calls port 8501 of the servers with the operator's certificate, and ignores
   CONSUL_HTTP_ADDR and the other variables.
 `,
   flags: {
     dir: dirFlag,
-    address: stringFlag('Call this address instead, such as the end of a tunnel: host:port for HTTPS, or a URL.', '', 'address'),
+    address: addressFlag,
     wait: durationFlag('Wait this long for a leader, and for the sync. Default: 2m.', DEFAULT_WAIT_MS),
   },
   run: async ({ flags, args, io }) => {
     limitArguments(args, 0);
-    const folder = new ClusterFolder(io, flags.dir);
-    const cluster = await withErrorPrefix(READ_ERROR, async () => folder.mustReadCluster());
-    const options = { address: flags.address, waitMs: flags.wait, clock: systemClock, signal: io.signal };
-    const servers = await withErrorPrefix(READ_ERROR, async () => new Servers(folder, cluster, options));
-    try {
-      print(io, 'Waiting for a leader.');
-      await withErrorPrefix('Error creating the tokens', () => servers.createTokens(cluster.nodes));
-      print(io, `The cluster has the tokens of ${namesOf(cluster.nodes)}. Waiting for the servers to use them.`);
-      await withErrorPrefix('Error waiting for the servers', () => servers.waitForSync());
-      print(io, 'The servers are ready.');
-    } finally {
-      await servers.close();
+    const { folder, cluster, servers } = await openCluster(io, flags);
+    print(io, 'Waiting for a leader.');
+    await withErrorPrefix('Error creating the tokens', () =>
+      servers.call((session) => createTokens(session, grantsOf(session, cluster.nodes), [], systemRandom)),
+    );
+    const reissued = folder.changedNodes(cluster);
+    print(io, `The cluster has the tokens of ${namesOf(cluster.nodes)}.`);
+    if (reissued.length > 0)
+      print(io, `The deleted tokens of ${namesOf(reissued)} have new secrets, because the old ones may have leaked.`);
+    await maybeFollowGossipKey(servers, io);
+    const changed = folder.changedNodes(cluster);
+    if (changed.length > 0) {
+      await withErrorPrefix(WRITE_ERROR, async () => folder.writeInstallScripts(cluster));
+      print(io, renderUpdateSteps(changed, { program: io.program, dir: flags.dir }));
     }
+    // A server cannot sync before its new token is installed.
+    if (serversOf({ nodes: reissued }).length > 0) return;
+    print(io, 'Waiting for the servers to use their tokens.');
+    await withErrorPrefix('Error waiting for the servers', () => servers.waitForSync());
+    print(io, 'The servers are ready.');
   },
 });
 
@@ -114,9 +135,8 @@ Usage: {program} init renew [options]
   flags: { dir: dirFlag },
   run: async ({ flags, args, io }) => {
     limitArguments(args, 0);
-    const folder = new ClusterFolder(io, flags.dir);
-    const cluster = await withErrorPrefix(READ_ERROR, async () => folder.mustReadCluster());
-    const endMs = await withErrorPrefix('Error renewing the certificates', () => renewCertificates(folder, cluster));
+    const { folder, cluster } = await openCluster(io, flags);
+    const endMs = await withErrorPrefix('Error renewing the certificates', () => renewCertificates(folder, cluster, io));
     print(
       io,
       `Renewed the certificates of ${namesOf(serversOf(cluster))} and the operator until ${new Date(endMs).toISOString().slice(0, 10)}.`,
@@ -125,34 +145,25 @@ Usage: {program} init renew [options]
   },
 });
 
-/** Makes one attempt. A failure is only a warning, because the cluster may not run yet, or may be out of this machine's reach. */
-async function maybeCreateTokens(folder: ClusterFolder, cluster: Cluster, nodes: readonly ClusterNode[], io: Io): Promise<boolean> {
-  let servers: Servers | undefined;
-  try {
-    servers = new Servers(folder, cluster, { address: '', waitMs: 0, clock: systemClock, signal: io.signal });
-    await servers.createTokens(nodes);
-    print(io, `Created the tokens of ${namesOf(nodes)}.`);
-    return true;
-  } catch (error) {
-    printError(io, `Warning: the tokens do not exist yet: ${describeError(error)}`);
-    return false;
-  } finally {
-    await servers?.close();
-  }
+/** The keyring cannot be read while a member is failing, which must not keep its replacement from being added. */
+async function maybeFollowGossipKey(servers: Servers, io: Io): Promise<void> {
+  const report = (error: unknown): void => print(io, `The gossip key was not compared with the cluster's: ${describeError(error)}`);
+  // The inner handler keeps the step from being repeated.
+  await servers.call((session) => followGossipKey(session).catch(report)).catch(report);
 }
 
 /** @returns the end of the new certificates */
-async function renewCertificates(folder: ClusterFolder, cluster: Cluster): Promise<number> {
+async function renewCertificates(folder: ClusterFolder, cluster: Cluster, io: Io): Promise<number> {
   const deps = { nowMs: systemClock.now(), random: systemRandom };
   const { signer } = await folder.readSharedSecrets(deps.nowMs);
   for (const holder of [OPERATOR, ...serversOf(cluster)] as const) {
     const name = holder === OPERATOR ? holder : holder.name;
     const key = parsePrivateKey(readPrivateKey(Buffer.from(folder.read(name, 'key.pem')), folder.pathOf(name, 'key.pem')).pem);
-    folder.writeCertificate(name, createCertificate({ datacenter: cluster.datacenter, holder, key }, signer, deps));
+    folder.write(name, 'cert.pem', createCertificate({ datacenter: cluster.datacenter, holder, key }, signer, deps));
   }
-  return certificateEndMs(signer, deps);
-}
-
-function namesOf(nodes: readonly ClusterNode[]): string {
-  return nodes.map(({ name }) => name).join(', ');
+  const endMs = certificateEndMs(signer, deps);
+  if (endMs === signer.certificate.notAfterMs) {
+    printError(io, `Warning: the CA expires within a year, and the certificates with it. Replace it with "${io.program} init rotate ca".`);
+  }
+  return endMs;
 }

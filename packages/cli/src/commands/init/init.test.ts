@@ -3,8 +3,9 @@ import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { systemClock } from '@lictor/base/system';
 import { json, startServer } from '@lictor/test-kit';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startLiveAgent } from '../../testing/live-agent.ts';
 import { run, type RunResult } from '../../testing/run.ts';
 
@@ -55,14 +56,33 @@ describe('init', () => {
     }
   });
 
-  it('adds a server that cannot form a cluster, and leaves all other nodes as they are', async () => {
+  it('adds a server that cannot form a cluster, and changes only where the other nodes join', async () => {
+    const edited = `${read('s1/agent.hcl')}# edited\n`;
+    writeFileSync(pathOf('s1/agent.hcl'), edited);
     const changed = trackChanges();
     const { stdout, stderr } = await lictor(`${INIT} -server s4=10.0.0.9`);
-    expect(changed()).toEqual(['operator/env']);
+    expect(changed()).toEqual(['c1/agent.hcl', 'operator/env', 's1/agent.hcl', 's2/agent.hcl', 's3/agent.hcl']);
+    expect(read('s1/agent.hcl')).toBe(edited.replace('"10.0.0.3"', '"10.0.0.3", "10.0.0.9"'));
     expect(stderr).toContain('4 servers survive no more failures than 3');
     expect(stdout).toMatch(/lictor init tokens.*s4\/install.sh root@10.0.0.9.*-min-quorum=4/s);
     expect(read('s4/agent.hcl')).not.toMatch(/^bootstrap/m);
     expect(read('s4/gossip.key')).toBe(read('s1/gossip.key'));
+  });
+
+  it('lets no server form a cluster alone once a single server has company', async () => {
+    rmSync(pathOf(''), { recursive: true });
+    for (const each of [1, 2, 3]) await lictor(`init -offline -server s${each}=10.0.0.${each}`);
+    const grown = read('s1/agent.hcl');
+    rmSync(pathOf('s1'), { recursive: true });
+    await lictor('init -offline -server s1=10.0.0.1');
+    expect(read('s1/agent.hcl')).toBe(grown);
+    for (const node of ['s1', 's2', 's3']) expect(read(`${node}/agent.hcl`)).toContain('bootstrap_expect = 3');
+  });
+
+  it('lets the replacement of a first server take part in restoring the cluster', async () => {
+    rmSync(pathOf('s1'), { recursive: true });
+    await lictor('init -offline -server s4=10.0.0.9');
+    expect(read('s4/agent.hcl')).toContain('bootstrap_expect = 3');
   });
 
   it('completes an interrupted run', async () => {
@@ -104,6 +124,50 @@ describe('init renew', () => {
     expect(renewed.checkPrivateKey(createPrivateKey(read('s2/key.pem')))).toBe(true);
     expect(renewed.verify(new X509Certificate(read('s2/ca.pem')).publicKey)).toBe(true);
   });
+
+  it('warns of a CA that expires soon, and names a remedy that works once it has expired', async () => {
+    const endMs = new X509Certificate(read('operator/ca.pem')).validToDate.getTime();
+    const now = vi.spyOn(systemClock, 'now').mockReturnValue(endMs - 1000);
+    onTestFinished(() => now.mockRestore());
+    expect(await lictor('init renew')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('the CA expires within a year') });
+    now.mockReturnValue(endMs + 1000);
+    expect(await lictor('init renew')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('init rotate -force ca') });
+    for (const command of ['init rotate -force ca', 'init renew']) expect(await lictor(command)).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+});
+
+describe('init service and init rotate', () => {
+  it.each([
+    ['service -offline -node c1 -port 80 ../web', 'a name has 1 to 63'],
+    ['service -offline -node c1 -port 80 api-sidecar-proxy', 'reserved'],
+    ['service -offline -node c1 -node c9 -port 80 web', 'There is no node "c9"'],
+    ['service -offline -node c1 -upstream api web', 'expected NAME:PORT'],
+    ['service -offline -node c1 -port 80 -upstream api:80 web', 'port 80 is given twice'],
+    ['service -offline -node s1 -node c1 -port 81 api', 'has other settings'],
+    ['rotate everything', 'Name the secret to rotate'],
+    ['rotate node-tokens -force', 'Put the options before'],
+    ['rotate service-tokens web', 'has not added web'],
+  ])('refuse %s, and change nothing', async (command, message) => {
+    await lictor('init service -offline -node c1 -port 80 api');
+    const before = entries();
+    expect(await lictor(`init ${command}`)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
+    expect(entries()).toEqual(before);
+  });
+
+  it('resume a rotation that has failed halfway through its files', async () => {
+    const old = read('c1/ca.pem');
+    mkdirSync(pathOf('s2/key.pem.tmp'));
+    expect(await lictor('init rotate -force ca')).toMatchObject({ exitCode: 1 });
+    rmSync(pathOf('s2/key.pem.tmp'), { recursive: true });
+    const key = createPrivateKey(read('operator/ca-key.pem'));
+    expect(await lictor('init rotate -force ca')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('c1/install.sh') });
+    for (const holder of ['operator', 's1', 's2', 's3']) {
+      const [ca, certificate] = [new X509Certificate(read(`${holder}/ca.pem`)), new X509Certificate(read(`${holder}/cert.pem`))];
+      expect(read(`${holder}/ca.pem`)).not.toContain(old);
+      expect(ca.checkPrivateKey(key) && certificate.verify(ca.publicKey)).toBe(true);
+      expect(certificate.checkPrivateKey(createPrivateKey(read(`${holder}/key.pem`)))).toBe(true);
+    }
+  });
 });
 
 describe('init tokens', () => {
@@ -116,6 +180,7 @@ describe('init tokens', () => {
   it('creates each token once, with the least rights', async () => {
     const agent = await startAgent();
     const as = (file: string, commandLine: string) => run(commandLine, { agent, env: { CONSUL_HTTP_TOKEN_FILE: pathOf(file) } });
+    await lictor('init service -offline -node c1 -port 80 web');
     for (const _ of ['first', 'second']) expect(await lictor(`init tokens -address ${agent}`)).toMatchObject({ exitCode: 0, stderr: '' });
     const tokens: unknown = JSON.parse((await as('operator/management.token', 'acl token list -format=json')).stdout);
     // The anonymous token has no file.
@@ -141,6 +206,37 @@ describe('init tokens', () => {
       'query:q:read',
     ]);
     expect(await rightsOf('c1/node-proxy.token')).toEqual(['service:web:read']);
+    expect((await rightsOf('c1/services/web.token')).filter((right) => right.endsWith(':write'))).toEqual(['service:web:write']);
+  });
+
+  it('never revives a deleted secret, even from a restored folder or in a cluster without records', async () => {
+    const agent = await startAgent();
+    const as = (token: string, commandLine: string) => run(commandLine, { agent, env: { CONSUL_HTTP_TOKEN: token.trim() } });
+    const [management, leaked] = [read('operator/management.token'), read('c1/agent.token')];
+    await lictor(`init tokens -address ${agent}`);
+    const accessor = /AccessorID: +(\S+)/.exec((await as(leaked, 'acl token read -self')).stdout)?.[1];
+    for (const change of [`acl token delete -accessor-id ${accessor}`, 'kv delete -recurse lictor/init']) {
+      expect(await as(management, change)).toMatchObject({ exitCode: 0 });
+      writeFileSync(pathOf('c1/agent.token'), leaked);
+      expect((await lictor(`init tokens -address ${agent}`)).stdout).toMatch(/tokens of c1 have new secrets.*c1\/install.sh/s);
+      expect(await as(leaked, 'acl token read -self')).toMatchObject({ exitCode: 1 });
+      expect(await as(read('c1/agent.token'), 'acl token read -self')).toMatchObject({ exitCode: 0 });
+    }
+  });
+
+  it('keeps a rotated token while a registration uses it', async () => {
+    const agent = await startAgent();
+    const env = { CONSUL_HTTP_TOKEN: read('operator/management.token').trim() };
+    const rotate = `init rotate -wait 0s -address ${agent} management-token`;
+    await lictor(`init tokens -address ${agent}`);
+    await run('services register -name web', { agent, env });
+    expect(await lictor(rotate)).toMatchObject({
+      exitCode: 3,
+      stdout: expect.stringContaining('still uses the old operator/management.token'),
+    });
+    expect(await run('services deregister -id web', { agent, env })).toMatchObject({ exitCode: 0 });
+    expect(await lictor(rotate)).toMatchObject({ exitCode: 0 });
+    expect(await run('acl token read -self', { agent, env })).toMatchObject({ exitCode: 1 });
   });
 
   it('reports a damaged secret, and a cluster with another management token', async () => {
