@@ -34,6 +34,8 @@ it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed 
   expect(await onClient(`node -e "${lookup}" 127.0.0.1:8600 s2.node.consul`)).toContain('fd00::2');
   await asOperator('lictor services register -name web');
   expect(await sh(`ssh root@fd00::1 '${curlWith('lictor/node-proxy')}/agent/services'`)).toContain('web');
+  // The agent keeps the management token for this registration, which the production check reports.
+  await asOperator('lictor services deregister -id web');
   for (const token of ['lictor.d/agent', 'lictor.d/dns', 'lictor/node-proxy']) {
     expect(await onClient(`${curlWith(token)}/catalog/deregister -X PUT -d "{\\"Node\\": \\"c2\\"}"`)).toContain(
       "lacks permission 'node:write'",

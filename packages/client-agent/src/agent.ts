@@ -16,7 +16,6 @@ import type {
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
 import { type AgentTls, AgentTlsStore, loadAgentTls, type RuntimeConfig } from '@lictor/config/internal';
 import type { Secret, ServerRpc } from '@lictor/protocol/internal';
-import { type HeldToken, listHeldTokens } from './acl/held-tokens.ts';
 import { AgentPermissions, type AgentTokenStore } from './acl/index.ts';
 import type { NodeInfo } from './anti-entropy/compare.ts';
 import { Syncer, type SyncOutcome } from './anti-entropy/syncer.ts';
@@ -26,6 +25,7 @@ import { CoordinateSender } from './coordinates/coordinate-sender.ts';
 import { AgentUserEvents } from './events/events.ts';
 import { LeafManager } from './leaf/manager.ts';
 import { Lifecycle } from './lifecycle/reload.ts';
+import { type HeldToken, listHeldTokens } from './local/held-tokens.ts';
 import { createFileStore, LocalState, memoryStore, openAgentTokens } from './local/index.ts';
 import { AgentMembership } from './membership/index.ts';
 import { TrafficForwarder } from './observed-traffic/forwarder.ts';

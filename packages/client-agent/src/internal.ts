@@ -14,4 +14,4 @@ export { ApiAuditLog } from './telemetry/audit-log.ts';
 export { LogFileNames } from './telemetry/log-file-names.ts';
 export { createLogHub, createStreamWriter } from './telemetry/log-output.ts';
 export { startMetrics } from './telemetry/runtime.ts';
-export type { HeldToken } from './acl/held-tokens.ts';
+export type { HeldToken } from './local/held-tokens.ts';

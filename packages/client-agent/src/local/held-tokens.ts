@@ -1,6 +1,6 @@
 import type { Secret } from '@lictor/protocol/internal';
-import type { LocalState } from '../local/state.ts';
-import type { AgentTokenStore } from './agent-tokens.ts';
+import type { AgentTokenStore } from '../acl/index.ts';
+import type { LocalState } from './state.ts';
 
 /** The recovery token is missing, because the agent never sends it to the servers. */
 const OWN_TOKENS = [
