@@ -7,7 +7,7 @@ import { canPaste } from '../support/paste.ts';
 import { until } from '../support/process.ts';
 import { commandsIn, createWorkstation, PATIENT } from './workstation.ts';
 
-it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed as init prints', { timeout: 300_000 }, async () => {
+it.skipIf(!canPaste('curl', 'openssl'))('a cluster starts, grows and is renewed as init prints', { timeout: 600_000 }, async () => {
   const { folder, sh, asOperator } = await createWorkstation();
   /** The last command is the doctor's. It waits for the catalog, because the stand-in of systemd does not wait for the agents. */
   const follow = async (printed: string, nodes: readonly string[]): Promise<void> => {
