@@ -1,7 +1,7 @@
 /** Rotates each secret with the commands that `init rotate` prints, while `web` calls `api` through the node proxy of c1. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sampleOf, volume } from '@lictor/test-kit';
+import { IS_DEEP, volume } from '@lictor/test-kit';
 import { expect, it } from 'vitest';
 import { canPaste } from '../support/paste.ts';
 import { until } from '../support/process.ts';
@@ -46,12 +46,14 @@ const SECRETS: Readonly<Record<string, (cluster: RunningCluster) => Promise<void
 /** After a `leak` the rotation is forced, and everything is restarted, as docs/security.md says. */
 const SEQUELS = ['rerun', 'new node', 'restart', 'leak'] as const;
 const CASES = SEQUELS.flatMap((sequel) => Object.entries(SECRETS).map(([secret, expectRetired]) => ({ secret, expectRetired, sequel })));
+const USUAL_CASES = ['certificates, rerun', 'service-tokens, restart'];
 
 it.skipIf(!canPaste('curl', 'openssl'))('secrets are rotated without a failed call', { timeout: volume(600_000, 3_600_000) }, async () => {
   const cluster = new RunningCluster(await createWorkstation());
   await cluster.start();
-  for (const { secret, expectRetired, sequel } of sampleOf(CASES, 1)) {
+  for (const { secret, expectRetired, sequel } of CASES) {
     const title = `${secret}, ${sequel}`;
+    if (!IS_DEEP && !USUAL_CASES.includes(title)) continue;
     await cluster.workstation.sh('rm -rf before; cp -a lictor-cluster before');
     const start = cluster.calls().length;
     await cluster.rotate(sequel === 'leak' ? `-force ${secret}` : secret);

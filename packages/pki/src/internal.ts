@@ -12,6 +12,7 @@ export { colonHex } from './hex.ts';
 export { generatePrivateKey, keyIdOfSpki, keyInfo, parsePrivateKey, type PrivateKey, publicKeyOf } from './keys/keys.ts';
 export { type JwtKey, readKeySet } from './keys/key-set.ts';
 export { decodeFirstPem, decodePem, encodePem, splitPemBundle } from './pem/pem.ts';
+export { findPemSections } from './tls/pem-sections.ts';
 export { type CaPlugin, lazyCaProvider, pluginCaProvider, vaultCaProvider } from './provider/factories.ts';
 export * from './provider/builtin/config.ts';
 export * from './provider/builtin/provider.ts';

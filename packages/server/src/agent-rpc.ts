@@ -1,5 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import type { Clock, Logger, Metrics, Random } from '@lictor/base';
+import { encodePem, findPemSections } from '@lictor/pki/internal';
 import {
   type AutoConfigReply,
   type AutoConfigRequest,
@@ -99,6 +100,15 @@ export function createEnrolledCalls(
   // The client is replaced only when the rules of verification change, so that a renewed certificate does not close open streams.
   let client: ServerRpcClient | undefined;
 
+  // The servers' list of CAs dates from the enrolment, so it must not bring back a CA that the operator has since removed from the files.
+  let everInFiles = certificatesIn(own.caPems);
+
+  /** A certificate in the files has priority over the one from the servers, as in Consul. */
+  const materialOf = (read: RpcTlsMaterial, { certPem, keyPem, manualCaPems }: AgentIdentity): RpcTlsMaterial => {
+    const caPems = read.caPems.length === 0 ? manualCaPems : [...read.caPems, ...certificatesIn(manualCaPems).difference(everInFiles)];
+    return read.certPem === '' ? { caPems, certPem, keyPem } : { ...read, caPems };
+  };
+
   const apply = (next: AgentIdentity, material: RpcTlsMaterial): void => {
     const isSameRule = identity?.verifiesServerHostname === next.verifiesServerHostname;
     if (tls !== undefined && isSameRule) {
@@ -138,6 +148,7 @@ export function createEnrolledCalls(
       const channel = enrollTls(options, read);
       if (identity !== undefined) apply(identity, materialOf(read, identity));
       own = read;
+      everInFiles = everInFiles.union(certificatesIn(read.caPems));
       enrollChannel = channel;
     },
     keepSubscriptionsAt: (address) => client?.keepSubscriptionsAt(address),
@@ -145,11 +156,8 @@ export function createEnrolledCalls(
   };
 }
 
-/**
- * The files take precedence over what the servers have sent. The two lists of CAs are not merged, because the servers' list dates from the
- * enrolment, and would keep a CA trusted after the operator has removed it.
- */
-function materialOf(own: RpcTlsMaterial, { certPem, keyPem, manualCaPems }: AgentIdentity): RpcTlsMaterial {
-  const caPems = own.caPems.length > 0 ? own.caPems : manualCaPems;
-  return own.certPem === '' ? { caPems, certPem, keyPem } : { ...own, caPems };
+/** Lists the certificates in PEM bundles in one spelling, because the same CA may have other line breaks in another file. */
+function certificatesIn(bundles: readonly string[]): Set<string> {
+  const sections = findPemSections(Buffer.from(bundles.join('\n')));
+  return new Set(sections.flatMap(({ label, der }) => (label === 'CERTIFICATE' && der !== undefined ? encodePem(label, der) : [])));
 }

@@ -104,17 +104,19 @@ describe('an agent without a certificate', () => {
 });
 
 describe('an enrolled agent', () => {
-  it('trusts the CAs that the servers have sent only while its files have none', async () => {
+  it('trusts the CAs that the servers have sent, except those that were replaced in its files', async () => {
     const { address } = await listen();
     const files = { caFile: '', caPath: '', certFile: '', keyFile: '' };
-    const callAfterReload = (caPems: readonly string[]) => {
-      const calls = createEnrolledCalls({ options: EVERYTHING_VERIFIED, files, material: { caPems: [ca.pem], ...NO_CERT } }, QUIET);
+    const callAfterReload = (before: string, caPems: readonly string[]) => {
+      const calls = createEnrolledCalls({ options: EVERYTHING_VERIFIED, files, material: { caPems: [before], ...NO_CERT } }, QUIET);
       calls.use({ ...server, manualCaPems: [ca.pem], verifiesServerHostname: true });
       calls.reloadTls({ caPems, ...NO_CERT });
       return calls.call(address, 'Status.Leader', {}, {}).finally(() => calls.close());
     };
-    expect(await callAfterReload([])).toBe('agents');
-    await expect(callAfterReload([(await createAgentCa()).pem])).rejects.toMatchObject({ code: 'unavailable' });
+    const other = (await createAgentCa()).pem;
+    expect(await callAfterReload(other, [other])).toBe('agents');
+    expect(await callAfterReload(ca.pem, [])).toBe('agents');
+    await expect(callAfterReload(ca.pem.replaceAll('\n', '\r\n'), [other])).rejects.toMatchObject({ code: 'unavailable' });
   });
 });
 

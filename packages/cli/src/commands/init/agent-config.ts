@@ -53,15 +53,15 @@ ${node.role === 'server' ? renderServerSettings(cluster, node) : CLIENT_SETTINGS
 
 /** Adds the cluster's later servers to an existing configuration. It changes single lines, because the operator may have edited others. */
 export function updateAgentConfig(text: string, cluster: Cluster, node: ClusterNode): string {
-  const atLeast = (count: number) => (written: string) => String(Math.max(Number(written), count));
   const withPeers = (written: string) => [...new Set([...(written.match(/"[^"]+"/g) ?? []), ...quotedPeersOf(cluster, node)])].join(', ');
   const joining = text.replace(/(?<=^retry_join *= \[)(?:"[\w.:-]+",? *)*(?=\])/m, withPeers);
   if (!isFirstServer(cluster, node)) return joining;
   const count = cluster.firstServers.length;
+  const quorum = (written: string) => String(Math.max(count, Math.min(Number(written), serversOf(cluster).length)));
   return joining
     .replace(JOINS_ONLY, `bootstrap_expect = ${count}`)
-    .replace(/(?<=^bootstrap_expect *= )[1-9]\d*/m, atLeast(count))
-    .replace(/(?<=^autopilot \{ min_quorum = )\d+/m, atLeast(count));
+    .replace(/(?<=^bootstrap_expect *= )[1-9]\d*/m, String(count))
+    .replace(/(?<=^autopilot \{ min_quorum = )\d+/m, quorum);
 }
 
 function quotedPeersOf(cluster: Cluster, node: ClusterNode): string[] {

@@ -81,7 +81,7 @@ export function planCluster(existing: Cluster | undefined, datacenter: string, r
 }
 
 /**
- * Lets all servers take part in forming the cluster, if its first servers are too few or one has been replaced. A single first server would
+ * Lets all servers take part in forming the cluster, if its first servers are too few or one has been removed. A single first server would
  * form a second cluster whenever it starts without data, and an incomplete set could not form one for restoring a backup.
  */
 export function widenFirstServers(cluster: Cluster): Cluster {
@@ -89,7 +89,9 @@ export function widenFirstServers(cluster: Cluster): Cluster {
   const names = serversOf(cluster).map(({ name }) => name);
   const remaining = firstServers.filter((name) => names.includes(name));
   const isSound = remaining.length >= Math.max(MIN_FIRST_SERVERS, firstServers.length);
-  return isSound || names.length < firstServers.length ? cluster : { ...cluster, firstServers: [...new Set([...remaining, ...names])] };
+  return isSound || names.length < Math.min(MIN_FIRST_SERVERS, firstServers.length)
+    ? cluster
+    : { ...cluster, firstServers: [...new Set([...remaining, ...names])] };
 }
 
 /** @throws CommandFailure */

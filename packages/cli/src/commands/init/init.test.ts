@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@lictor/base/system';
+import { secretFingerprint } from '@lictor/pki/internal';
 import { json, startServer } from '@lictor/test-kit';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startLiveAgent } from '../../testing/live-agent.ts';
@@ -85,6 +86,14 @@ describe('init', () => {
     expect(read('s4/agent.hcl')).toContain('bootstrap_expect = 3');
   });
 
+  it('lets the remaining servers restore a cluster that has shrunk', async () => {
+    rmSync(pathOf(''), { recursive: true });
+    await lictor(`${INIT} -server s4=10.0.0.8 -server s5=10.0.0.9`);
+    for (const node of ['s4', 's5']) rmSync(pathOf(node), { recursive: true });
+    await lictor('init -offline');
+    expect(read('s1/agent.hcl').match(/(?<=(?:bootstrap_expect|min_quorum) = )\d+/g)).toEqual(['3', '3']);
+  });
+
   it('completes an interrupted run', async () => {
     const config = read('s3/agent.hcl');
     rmSync(pathOf('s3'), { recursive: true });
@@ -144,6 +153,7 @@ describe('init service and init rotate', () => {
     ['service -offline -node c1 -upstream api web', 'expected NAME:PORT'],
     ['service -offline -node c1 -port 80 -upstream api:80 web', 'port 80 is given twice'],
     ['service -offline -node s1 -node c1 -port 81 api', 'has other settings'],
+    ['service -offline -node c1 -upstream db:80 web', 'api already uses port 80 on c1'],
     ['rotate everything', 'Name the secret to rotate'],
     ['rotate node-tokens -force', 'Put the options before'],
     ['rotate service-tokens web', 'has not added web'],
@@ -164,7 +174,8 @@ describe('init service and init rotate', () => {
     for (const holder of ['operator', 's1', 's2', 's3']) {
       const [ca, certificate] = [new X509Certificate(read(`${holder}/ca.pem`)), new X509Certificate(read(`${holder}/cert.pem`))];
       expect(read(`${holder}/ca.pem`)).not.toContain(old);
-      expect(ca.checkPrivateKey(key) && certificate.verify(ca.publicKey)).toBe(true);
+      expect(ca.checkPrivateKey(key), 'the key of the interrupted rotation is replaced too').toBe(false);
+      expect(ca.checkPrivateKey(createPrivateKey(read('operator/ca-key.pem'))) && certificate.verify(ca.publicKey)).toBe(true);
       expect(certificate.checkPrivateKey(createPrivateKey(read(`${holder}/key.pem`)))).toBe(true);
     }
   });
@@ -235,8 +246,14 @@ describe('init tokens', () => {
       stdout: expect.stringContaining('still uses the old operator/management.token'),
     });
     expect(await run('services deregister -id web', { agent, env })).toMatchObject({ exitCode: 0 });
+    // Neither a lost record nor a forged one changes which tokens are deleted.
+    const other = read('c1/agent.token').trim();
+    const forged = `lictor/init/tokens/operator/management.token/${secretFingerprint(other)}`;
+    for (const change of ['kv delete -recurse lictor/init', `kv put ${forged}`])
+      expect(await run(change, { agent, env })).toMatchObject({ exitCode: 0 });
     expect(await lictor(rotate)).toMatchObject({ exitCode: 0 });
     expect(await run('acl token read -self', { agent, env })).toMatchObject({ exitCode: 1 });
+    expect(await run('acl token read -self', { agent, env: { CONSUL_HTTP_TOKEN: other } })).toMatchObject({ exitCode: 0 });
   });
 
   it('reports a damaged secret, and a cluster with another management token', async () => {

@@ -90,11 +90,13 @@ ${isServer ? `overwrite cert.pem ${CONFIG_DIR}/cert.pem lictor\n` : ''}
 if [ -d "$folder/${SERVICES}" ]; then set -- "$folder/${SERVICES}"; fi
 lictor validate -quiet ${CONFIG_DIR} "$@"
 for file in "$folder"/${SERVICES}/*.token; do
-  [ -e "$file" ] || continue
+  [ -e "\${file%.token}.hcl" ] || continue
   service=$(basename "$file" .token)
   install -d -m 0755 ${SERVICE_TOKEN_DIR}
   put "${SERVICES}/$service.token" "${SERVICE_TOKEN_DIR}/$service.token" lictor lictor-proxy 0440
-  ln -sf "${SERVICE_TOKEN_DIR}/$service.token" /etc/lictor/proxy-tokens/
+  link=/etc/lictor/proxy-tokens/$service.token
+  if [ -f "$link" ] && [ ! -h "$link" ]; then echo "Replacing $link. Its token stays valid until you delete it."; fi
+  ln -sf "${SERVICE_TOKEN_DIR}/$service.token" "$link"
   overwrite "${SERVICES}/$service.hcl" "${CONFIG_DIR}/service-$service.hcl" lictor
 done
 

@@ -5,7 +5,8 @@ import { CommandFailure, defineCommand, limitArguments, withErrorPrefix } from '
 import { booleanFlag, listFlag, portFlag } from '../../framework/flags.ts';
 import { print } from '../../framework/io.ts';
 import { SERVICE_TOKEN_DIR } from './agent-config.ts';
-import { mustFindNode, namesOf } from './cluster.ts';
+import { type ClusterNode, mustFindNode, namesOf } from './cluster.ts';
+import type { ClusterFolder } from './folder.ts';
 import { SERVICES, serviceGrantOf } from './grants.ts';
 import { addressFlag, dirFlag, maybeCreateTokens, openCluster, WRITE_ERROR } from './shared.ts';
 import { renderServiceSteps } from './steps.ts';
@@ -56,6 +57,7 @@ Usage: {program} init service [options] NAME
     if (conflicting !== undefined) {
       throw new CommandFailure(`${folder.pathOf(conflicting.name, file)} has other settings. Edit that file, or delete it and try again.`);
     }
+    for (const node of nodes) refuseTakenPorts(folder, node, name, upstreams);
 
     const grants = nodes.map((node) => serviceGrantOf(cluster, node, name));
     const unused = grants.filter((grant) => !folder.has(grant.holder, grant.file));
@@ -89,6 +91,17 @@ function validatePorts(own: number, upstreams: readonly Upstream[]): void {
   const used = [`port ${own}`, ...upstreams.flatMap(({ name, port }) => [`upstream ${name}`, `port ${port}`])];
   const repeated = used.find((each, position) => used.indexOf(each) !== position);
   if (repeated !== undefined) throw new CommandFailure(`The ${repeated} is given twice.`);
+}
+
+/** A service whose upstream port is taken would make its calls with the other service's identity. */
+function refuseTakenPorts(folder: ClusterFolder, node: ClusterNode, name: string, upstreams: readonly Upstream[]): void {
+  for (const other of folder.servicesOf(node)) {
+    const file = `${SERVICES}/${other}.hcl`;
+    if (other === name || !folder.has(node.name, file)) continue;
+    const ports: readonly string[] = folder.read(node.name, file).match(/(?<=\b(?:local_bind_)?port *= *)\d+/g) ?? [];
+    const taken = upstreams.find(({ port }) => ports.includes(String(port)));
+    if (taken !== undefined) throw new CommandFailure(`The service ${other} already uses port ${taken.port} on ${node.name}.`);
+  }
 }
 
 function renderService(name: string, port: number, upstreams: readonly Upstream[]): string {

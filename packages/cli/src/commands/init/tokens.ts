@@ -71,10 +71,18 @@ export class IssuedTokens {
     this.#folder.replace(grant.holder, grant.file, `${SecretID}\n`);
   }
 
-  /** Returns the valid tokens that were issued for the grant, and that its file no longer holds. */
-  formerOf(grant: Grant): ApiToken[] {
+  /**
+   * Returns the valid tokens that were issued for the grant, and that its file no longer holds. Other tokens may be able to write the
+   * records, so a record counts only for a token with the same description.
+   * @param replaced the fingerprint of the secret that the file held when the rotation began
+   */
+  formerOf(grant: Grant, replaced = ''): ApiToken[] {
     const current = secretFingerprint(this.#folder.readToken(grant));
-    return this.#recordedFor(grant).flatMap((fingerprint) => (fingerprint === current ? [] : (this.#live.get(fingerprint) ?? [])));
+    const { Description } = this.#live.get(current) ?? grant.token;
+    const recorded = this.#recordedFor(grant).filter((fingerprint) => this.#live.get(fingerprint)?.Description === Description);
+    return [...new Set([replaced, ...recorded])].flatMap((fingerprint) =>
+      fingerprint === current ? [] : (this.#live.get(fingerprint) ?? []),
+    );
   }
 
   #recordedFor(grant: Grant): string[] {

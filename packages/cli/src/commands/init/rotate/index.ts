@@ -69,7 +69,7 @@ Usage: {program} init rotate [options] SECRET [NAME]
     };
     const obstacles = await withErrorPrefix('Error rotating the secret; run the command again to continue', () => {
       folder.writeInstallScripts(cluster);
-      return advanceRotation(args.join('-'), rotation, { folder, io, check });
+      return advanceRotation(args.join('-'), rotation, { folder, io, check, isForced: flags.force });
     });
 
     const names = { program: io.program, dir: flags.dir };

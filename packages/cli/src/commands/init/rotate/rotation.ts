@@ -36,6 +36,8 @@ export interface Rotation {
 interface Run {
   readonly folder: ClusterFolder;
   readonly io: Io;
+  /** Whether a resumed rotation is followed by a new one, because its secret existed at the time of a leak. */
+  readonly isForced: boolean;
   /** Returns the obstacles of a waiting stage that count. */
   readonly check: (findObstacles: () => Promise<readonly Obstacle[]>) => Promise<readonly Obstacle[]>;
 }
@@ -46,7 +48,8 @@ const journalFile = schema.object({ stagesDone: schema.integer(0), material: sch
  * Begins or resumes a rotation. Its journal is a file in the operator's folder, which exists until the last stage is done.
  * @returns what the rotation waits for, or nothing when it is complete
  */
-export async function advanceRotation(id: string, rotation: Rotation, { folder, io, check }: Run): Promise<readonly Obstacle[]> {
+export async function advanceRotation(id: string, rotation: Rotation, run: Run): Promise<readonly Obstacle[]> {
+  const { folder, io, check, isForced } = run;
   const file = `rotating-${id}.json`;
   const isResumed = folder.has(OPERATOR, file);
   if (isResumed) print(io, 'Continuing the rotation that is under way.');
@@ -64,5 +67,7 @@ export async function advanceRotation(id: string, rotation: Rotation, { folder, 
     }
   }
   folder.remove(OPERATOR, file);
-  return [];
+  if (!isResumed || !isForced) return [];
+  print(io, 'Rotating once more, because the secret of that rotation may have leaked too.');
+  return advanceRotation(id, rotation, run);
 }

@@ -31,37 +31,52 @@ export function rotateServiceTokens(context: RotationContext, name: string | und
   return rotateTokens(context, grants);
 }
 
+/** The material has one line for each grant, with the fingerprint of the secret that is being replaced. */
 function rotateTokens(context: RotationContext, grants: readonly Grant[]): Rotation {
-  const { servers, deps } = context;
+  const { folder, servers, deps } = context;
   const issue = async (session: Session): Promise<void> => {
     const tokens = await IssuedTokens.open(session);
     for (const grant of grants) await tokens.replace(grant, deps.random);
   };
-  const retire = async (session: Session): Promise<void> => {
+  const retire = async (session: Session, material: string): Promise<void> => {
     const tokens = await IssuedTokens.open(session);
     for (const grant of grants) {
       // A restored snapshot may lack the new token.
       await tokens.ensure(grant, deps.random);
-      for (const { AccessorID } of tokens.formerOf(grant)) await session.client.acl.tokens.delete(AccessorID, { signal: session.signal });
+      for (const { AccessorID } of tokens.formerOf(grant, replacedIn(material, grant)))
+        await session.client.acl.tokens.delete(AccessorID, { signal: session.signal });
     }
   };
   const noun = grants.length === 1 ? 'token' : 'tokens';
   return {
     nodes: context.cluster.nodes.filter(({ name }) => grants.some(({ holder }) => holder === name)),
+    createMaterial: async () => grants.map((grant) => keyOf(grant) + secretFingerprint(folder.readToken(grant))).join('\n'),
     stages: [
       { kind: 'change', summary: `Created the new ${noun}.`, apply: () => servers.call(issue) },
-      { kind: 'wait', findObstacles: () => findObstacles(context, grants) },
-      { kind: 'change', summary: `Deleted the old ${noun}.`, apply: () => servers.call(retire) },
+      { kind: 'wait', findObstacles: (material) => findObstacles(context, grants, material) },
+      { kind: 'change', summary: `Deleted the old ${noun}.`, apply: (material) => servers.call((session) => retire(session, material)) },
     ],
   };
 }
 
-async function findObstacles(context: RotationContext, grants: readonly Grant[]): Promise<Obstacle[]> {
+function keyOf({ holder, file }: Grant): string {
+  return `${holder}/${file} `;
+}
+
+function replacedIn(material: string, grant: Grant): string | undefined {
+  const key = keyOf(grant);
+  return material
+    .split('\n')
+    .find((line) => line.startsWith(key))
+    ?.slice(key.length);
+}
+
+async function findObstacles(context: RotationContext, grants: readonly Grant[], material: string): Promise<Obstacle[]> {
   const tokens = await context.servers.call((session) => IssuedTokens.open(session));
   const { alive } = await listNodes(context);
   const expectations = grants.flatMap((grant): Expectation[] => {
     const { holder, file } = grant;
-    const old = tokens.formerOf(grant).map(({ SecretID }) => ({
+    const old = tokens.formerOf(grant, replacedIn(material, grant)).map(({ SecretID }) => ({
       fingerprint: secretFingerprint(SecretID),
       label: `the old ${holder}/${file}`,
       nodes: alive,
