@@ -15,10 +15,12 @@ const ATTEMPTS = 10;
  */
 export async function startNetwork(): Promise<ClusterNetwork> {
   const engine = await getContainerRuntimeClient();
+  const inspectTemporary = async () => {
+    await using temporary = await new Network().start();
+    return await engine.network.getById(temporary.getId()).inspect();
+  };
   for (let attempt = 1; ; attempt++) {
-    const temporary = await new Network().start();
-    const inspecting = engine.network.getById(temporary.getId()).inspect();
-    const { Name, Labels = {}, IPAM } = await inspecting.finally(() => temporary.stop());
+    const { Name, Labels = {}, IPAM } = await inspectTemporary();
     const Subnet = IPAM?.Config?.find((each) => each.Subnet?.includes('.'))?.Subnet ?? '';
     try {
       const created = await engine.network.create({ Name, Labels, IPAM: { Driver: 'default', Config: [{ Subnet }] } });
