@@ -206,6 +206,15 @@ describe('a provider that signs with an intermediate', () => {
     await mesh.ca.start();
   });
 
+  it.runIf(hasOpenssl)('keeps its root when the intermediate of a new one is too weak', async () => {
+    const old = mesh.harness.activeRoot();
+    const weak = openssl('req -x509 -newkey rsa:1024 -nodes -keyout - -subj /CN=weak'.split(' ')).split(/(?=-----BEGIN)/)[1]!;
+    vi.spyOn(IntermediateProvider.prototype, 'activeLeafSigningCert').mockResolvedValue(weak);
+    const rotation = mesh.ca.configure(caRequest({ PrivateKeyBits: 384 }, { Provider: 'intermediate' }));
+    await expect(rotation).rejects.toThrow(/the new intermediate cannot sign .*1024 bits/);
+    expect(mesh.harness.activeRoot()).toEqual(old);
+  });
+
   it('has its intermediate in every chain, and the intermediate’s key as SigningKeyID', async () => {
     const [pem = ''] = mesh.harness.activeRoot().IntermediateCerts ?? [];
     const intermediate = parseCertificate(pem);

@@ -1,4 +1,11 @@
-import { type CommonCaConfig, findSignerProblem, parseCertificate, parseCommonCaConfig, trustDomainOf } from '@lictor/pki/internal';
+import {
+  type CommonCaConfig,
+  findSignerFault,
+  findSignerProblem,
+  parseCertificate,
+  parseCommonCaConfig,
+  trustDomainOf,
+} from '@lictor/pki/internal';
 import { type CaRoot, LictorError, rejected } from '@lictor/protocol/internal';
 import type { LeaderTaskDeps } from '../consensus/leader-task.ts';
 import {
@@ -63,7 +70,7 @@ export async function activateCa(candidate: CandidateCa, options: ActivationOpti
   const activeRow = readActiveRoot(reader);
   const fresh = createCaRoot(rootPem, config.Provider, config.ClusterID);
   const isRotated = activeRow?.ID !== fresh.ID;
-  if (isRotated) refuseUnusableRoot(rootPem, trustDomain, deps.clock.now());
+  if (isRotated) refuseUnusableRoot(rootPem, signingPem, trustDomain, deps.clock.now());
   const crossSigned = activeRow !== undefined && isRotated ? await crossSign(rootPem, activeRow, options, deps) : [];
   const root = withSigningCert(isRotated ? withCrossSigned(fresh, crossSigned) : activeRow, signingPem);
   const ca = { provider, root, common, trustDomain };
@@ -77,9 +84,11 @@ export async function activateCa(candidate: CandidateCa, options: ActivationOpti
 }
 
 /** Only a new root is checked, because the leader must be able to load an active one in order to replace it. */
-function refuseUnusableRoot(rootPem: string, trustDomain: string, nowMs: number): void {
+function refuseUnusableRoot(rootPem: string, signingPem: string, trustDomain: string, nowMs: number): void {
   const problem = findSignerProblem(rootPem, trustDomain, nowMs);
   if (problem !== undefined) throw rejected(`the new root cannot sign certificates for the mesh: ${problem}`);
+  const fault = findSignerFault(signingPem, trustDomain);
+  if (fault !== undefined) throw rejected(`the new intermediate cannot sign certificates for the mesh: ${fault}`);
 }
 
 async function crossSign(
