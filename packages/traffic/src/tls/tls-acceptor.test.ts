@@ -1,4 +1,4 @@
-import { connect, createServer } from 'node:net';
+import { connect, createServer, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { FakeClock } from '@lictor/base/testing';
 import { closed } from '@lictor/test-kit';
@@ -51,4 +51,14 @@ it('does not take a TLS client for a silent plaintext client after this process 
 it('closes only the connection when its certificate is unusable', async () => {
   const plan = { ignoresHello: true, choose: () => ({ cert: 'no PEM' }) };
   expect(await failureOf(plan)).toMatchObject([{ kind: 'failed', reason: expect.stringContaining('PEM') }, 0]);
+});
+
+it('tells apart the handshakes that one source port makes at two ports', () => {
+  const acceptor = new TlsAcceptor({ clock: new FakeClock(), timeoutMs: () => 1000, onFailure: () => undefined });
+  const sockets = [8443, 9443].map((port) =>
+    Object.defineProperties(new Socket(), { remotePort: { value: 50_000 }, localPort: { value: port } }),
+  );
+  for (const socket of sockets) acceptor.accept(socket, { choose: () => ({}), onSecure: () => expect.unreachable() });
+  acceptor.abortHandshakes();
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true]);
 });

@@ -81,7 +81,7 @@ export class TlsAcceptor {
   /** These servers never listen: they only perform handshakes. */
   readonly #servers = new WeakMap<TlsOptions, Server>();
   /**
-   * The handshakes in progress. They are keyed by `connectionKey`, because a TLS server's events give the TLS socket and not the TCP
+   * The handshakes in progress. They are keyed by `handshakeKey`, because a TLS server's events give the TLS socket and not the TCP
    * socket.
    */
   readonly #unfinished = new Map<string, PendingHandshake>();
@@ -94,7 +94,7 @@ export class TlsAcceptor {
 
   accept(socket: Socket, plan: HandshakePlan): void {
     const { clock } = this.#deps;
-    const key = connectionKey(socket);
+    const key = handshakeKey(socket);
     const handshake: PendingHandshake = { socket, from: { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }, timers: [] };
     const fail = (kind: HandshakeFailure['kind'], reason: string): void => this.#fail(key, handshake, kind, reason);
     socket.on('error', () => undefined);
@@ -156,7 +156,7 @@ export class TlsAcceptor {
 
   #onSecure(socket: TLSSocket): void {
     socket.on('error', () => undefined);
-    const key = connectionKey(socket);
+    const key = handshakeKey(socket);
     const handshake = this.#unfinished.get(key);
     if (handshake?.onSecure === undefined) return void socket.destroy();
     this.#finish(key, handshake);
@@ -164,7 +164,7 @@ export class TlsAcceptor {
   }
 
   #onError(error: Error, socket: TLSSocket): void {
-    const key = connectionKey(socket);
+    const key = handshakeKey(socket);
     const handshake = this.#unfinished.get(key);
     socket.on('error', () => undefined).destroy();
     // The socket of a refused certificate has closed by now, which has ended its handshake as a hang-up.
@@ -187,6 +187,11 @@ export class TlsAcceptor {
     this.#handshakes.add(-1);
     return this.#unfinished.delete(key);
   }
+}
+
+/** A gateway gives one acceptor the connections of several ports, and a client may use the same source port for each of them. */
+function handshakeKey(socket: Socket): string {
+  return `${connectionKey(socket)} ${socket.localPort}`;
 }
 
 /** Identifies a TCP connection by its addresses, which are all that TLS events and gRPC calls reveal about it. */
