@@ -238,8 +238,7 @@ async function waitForStreams(
   skipped: Promise<void>,
 ): Promise<void> {
   const timeoutMs = options.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS;
-  const { connections } = runtime;
-  const isIdle = connections === 0 && !runtime.context.tunnels.hasUnsentBytes;
+  const { connections, isIdle } = runtime;
   if (isIdle && (inWorkers ?? otherInbound) === undefined && !runtime.context.sockets.isShared()) return;
   if (connections > 0) deps.logger.info('draining', { connections, timeout: `${timeoutMs / 1000}s` });
   await doneWithin(deps.clock, timeoutMs, Promise.race([Promise.all([runtime.whenDrained(otherInbound), inWorkers]), skipped]));

@@ -129,6 +129,11 @@ export class ServiceProxy {
     return context.registry.size + upstreamListeners.httpConnections + others;
   }
 
+  /** Whether a drain has nothing to wait for. `connections` omits those that are still being dialled, and the queued bytes of tunnels. */
+  get isIdle(): boolean {
+    return this.connections === 0 && this.upstreamListeners.isIdle && this.#transparent.isIdle && !this.context.tunnels.hasUnsentBytes;
+  }
+
   /**
    * Finishes the drain after `stopAccepting`: waits for the inbound streams, then stops the upstreams and waits for their streams.
    * @param otherInbound Resolves when the application's other proxies have drained
@@ -141,7 +146,7 @@ export class ServiceProxy {
     await context.registry.whenNoInbound();
     await this.#inboundThreads.leaveAndWait(this.#abort.signal);
     if (!this.context.hasStoppedUpstreams) this.stopUpstreams();
-    await Promise.all([upstreamListeners.whenHttpClosed(), this.#transparent.whenIdle()]);
+    await Promise.all([upstreamListeners.whenIdle(), this.#transparent.whenIdle()]);
     await context.registry.whenEmpty();
     await context.tunnels.whenWritten();
   }

@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { until } from '@lictor/test-kit';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Harness } from '../testing/harness.ts';
+import { Harness, publicListener } from '../testing/harness.ts';
 import { OpenTunnels } from '../tunnel/open-tunnels.ts';
 
 const OPTIONS = { drainTimeoutMs: 60_000 };
@@ -39,4 +39,23 @@ it.each(['callee', 'caller'])('keeps a stopping %s until a slow peer that has ha
   await stopping;
   await until(() => reader.readableEnded);
   expect(receivedBytes).toBe(100_000);
+});
+
+it('keeps a stopping caller until a connection that it is still dialling for has delivered its bytes', async () => {
+  const harness = await Harness.create();
+  onTestFinished(() => harness.close());
+  let received = '';
+  const port = await harness.application((socket) => socket.end().on('data', (chunk: Buffer) => (received += chunk.toString())));
+  const callee = await harness.sidecar('api', { publicListener: publicListener(port) });
+  const dialled = Promise.withResolvers<Socket>();
+  harness.addInstance('api', await harness.application(dialled.resolve));
+  const caller = await harness.source('web', 'api', OPTIONS);
+  connect(caller.upstreamPort, '127.0.0.1').end('last words').resume();
+  const slowLink = await dialled.promise;
+
+  const stopping = caller.proxy.stop();
+  slowLink.pipe(connect(callee.publicPort, '127.0.0.1').on('error', () => undefined)).pipe(slowLink);
+  await stopping;
+  await until(() => received !== '');
+  expect(received).toBe('last words');
 });

@@ -90,8 +90,8 @@ export class UpstreamListeners {
     for (const listener of this.#listeners()) yield* listener.sheddable();
   }
 
-  async whenHttpClosed(): Promise<void> {
-    await Promise.all(this.#listeners().map(({ http }) => http.whenClosed()));
+  get isIdle(): boolean {
+    return this.#listeners().every((listener) => listener.isIdle);
   }
 
   /** Resolves when the application's connections that are open now have closed, also those whose destination is still being dialled. */

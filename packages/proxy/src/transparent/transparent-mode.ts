@@ -67,6 +67,10 @@ export class TransparentMode {
     this.#dispatcher?.drain();
   }
 
+  get isIdle(): boolean {
+    return this.#sockets.size === 0;
+  }
+
   /** Resolves when the connections that are open now have closed. */
   whenIdle(): Promise<void> {
     return allClosed(this.#sockets);

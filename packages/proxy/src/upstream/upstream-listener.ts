@@ -69,6 +69,11 @@ export class UpstreamListener {
     return this.http.sheddable((socket) => this.#listening?.moveIdle?.(this.#options, socket) === true);
   }
 
+  /** Connections that wait for the first route do not count, so that a proxy which has never reached its agent stops at once. */
+  get isIdle(): boolean {
+    return this.#sockets.size === this.#held.size;
+  }
+
   /** Resolves when the connections that are open now have closed. */
   whenIdle(): Promise<void> {
     return allClosed(this.#sockets);
