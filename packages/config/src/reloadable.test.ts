@@ -25,6 +25,7 @@ const SAMPLES: readonly (readonly [RegExp, unknown])[] = [
   [/^node_id$/, '00000000-0000-4000-8000-000000000009'],
   [/^log_level$/, 'error'],
   [/^encrypt$/, GOSSIP_KEY],
+  [/encrypt_to$/, ['age1zyelf3e2rc0yz7q4kxpnm0s92p2kmauj23md2ygw3s0607egudpqw5xsfr']],
   [/^unix_sockets\.mode$/, '600'],
   [/request_limits\.mode$/, 'enforcing'],
   [/recursor_strategy$/, 'random'],
