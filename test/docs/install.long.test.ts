@@ -7,16 +7,18 @@ import { expect, it, onTestFinished } from 'vitest';
 import { blocksOf } from '../support/paste.ts';
 import { ROOT, run } from '../support/process.ts';
 
+/** Building, packing and installing take several minutes each on an overloaded machine. */
+const COMMAND_MS = 900_000;
 const isRepository = requires('a git repository', existsSync(join(ROOT, '.git')));
 
 /** Follows "Install" of the README and "Libraries" of docs/install.md in a clone of the last commit. npm's global folder is a temporary one. */
-it.runIf(isRepository)('the manual installs a command and packages that work without the clone', async () => {
+it.runIf(isRepository)('the manual installs a command and packages that work without the clone', { timeout: 2 * COMMAND_MS }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lictor-install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [clone, shop, prefix] = [join(folder, 'lictor'), join(folder, 'shop'), join(folder, 'global')];
   const env = { npm_config_prefix: prefix, PATH: `${join(prefix, 'bin')}${delimiter}${process.env['PATH']}` };
   const succeed = async (command: string, args: string[], cwd: string, more: Record<string, string> = {}): Promise<string> => {
-    const { code, stdout, stderr } = await run(command, args, { cwd, env: { ...env, ...more }, timeoutMs: 600_000 });
+    const { code, stdout, stderr } = await run(command, args, { cwd, env: { ...env, ...more }, timeoutMs: COMMAND_MS });
     expect(code, `${command} ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
     return stdout;
   };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { commandTable } from '@lictor/cli';
 import { findCommand, type LiveAgent, run as runCli, startLiveAgent } from '@lictor/cli/internal/testing';
 import { volume } from '@lictor/test-kit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ROOT, run } from '../support/process.ts';
 
 /** An example in a package's README. Every one runs and prints what the README says. */
@@ -93,13 +93,20 @@ describe.runIf(process.platform === 'linux')('installed into an empty project, a
     Object.entries(INSTALLERS).map(([manager, install]) => ({ name, manager, install })),
   );
   let folder: string;
+  let address: string;
+  // The examples must not find the services that earlier tests have registered.
+  beforeEach(async () => {
+    const own = await startLiveAgent();
+    address = own.address;
+    return () => own.stop();
+  });
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'lictor-alone-'));
     return () => rmSync(folder, { recursive: true, force: true });
   });
 
   async function succeed([command = '', ...args]: readonly string[], cwd: string): Promise<string> {
-    const { code, stdout, stderr } = await run(command, args, { cwd, env: { CONSUL_HTTP_ADDR: agent.address } });
+    const { code, stdout, stderr } = await run(command, args, { cwd, env: { CONSUL_HTTP_ADDR: address } });
     expect(code, `${command} ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
     return stdout;
   }
