@@ -94,6 +94,8 @@ describe('client agents', () => {
   it('continue when their server or the leader is killed', async () => {
     const leader = await cluster.agreed();
     await leader.kill();
+    // A write that is sent before the dead connection is noticed has an unknown outcome, so only a read is repeated by the agents.
+    expect(await readKey(one, 'without/a/leader', 'consistent')).toBeUndefined();
     await writeKey(one, 'without/a/leader', 'value');
     expect(await readKey(other, 'without/a/leader')).toBe('value');
     await leader.start();
