@@ -11,6 +11,8 @@ import { KEY_WRITES, SteadyLoad, type SteadyRequest } from './support/steady-loa
 
 /** Follows the steps of docs/acl.md with the configuration of that page, while an application uses keys, health, DNS and the mesh. */
 const CONFIG = `-hcl=${/```hcl\n(.*?)```/s.exec(readFileSync(join(ROOT, 'docs/acl.md'), 'utf8'))?.[1]}`;
+/** With the fastest timing, an overloaded machine costs the leader its lease, and a write that is under way then fails. */
+const RAFT_TIMING = '-hcl=performance { raft_multiplier = 3 }';
 const PATIENCE = { timeout: 120_000, interval: 500 };
 
 let cluster: TestCluster;
@@ -22,7 +24,10 @@ let app: { agent: ClusterServer; token: string; upstreamPort: number };
 let loads: readonly SteadyLoad<string>[] = [];
 
 beforeAll(async () => {
-  cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', '-hcl=autopilot { server_stabilization_time = "1s" }'] });
+  cluster = await TestCluster.create({
+    clients: 2,
+    args: ['-retry-interval=1s', RAFT_TIMING, '-hcl=autopilot { server_stabilization_time = "1s" }'],
+  });
   const [first, second] = cluster.clients;
   if (first === undefined || second === undefined) throw new Error('two clients');
   [one, other] = [first, second];
