@@ -21,8 +21,8 @@ import { pathToFileURL } from 'node:url';
 import { install, pinnedNode, pnpm, ROOT, step } from './lib/runtime.mjs';
 
 // The command is the largest package. Its bundle has its dependencies, among them 1.3 MiB of the AWS SDK and 2.2 MiB of Kubernetes' client,
-// and the web UI with 1 MiB.
-const MAX_PACKAGE_MIB = 24;
+// the age library, and the web UI with 1 MiB.
+const MAX_PACKAGE_MIB = 25;
 const TEST_FILE = /\.test\.|(^|\/)(testdata|fixtures|__snapshots__)\//;
 const DATABASE_CLIENTS = ['pg', '@types/pg', 'ioredis', 'mysql2'];
 const TYPESCRIPT = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
