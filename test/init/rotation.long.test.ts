@@ -43,7 +43,7 @@ const SECRETS: Readonly<Record<string, (cluster: RunningCluster) => Promise<void
   },
 };
 
-/** After a `leak` the rotation is forced, and everything is restarted, as docs/security.md says. */
+/** After a `leak` the rotation is forced, and everything is restarted to close the connections that used the old secret. */
 const SEQUELS = ['rerun', 'new node', 'restart', 'leak'] as const;
 const CASES = SEQUELS.flatMap((sequel) => Object.entries(SECRETS).map(([secret, expectRetired]) => ({ secret, expectRetired, sequel })));
 const USUAL_CASES = ['certificates, rerun', 'service-tokens, restart'];

@@ -1,7 +1,8 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { syncFolderIfSupported } from '@lictor/base/system';
 import type { ObjectStore } from '@lictor/cloud';
 import type { RuntimeConfig, S3SnapshotStorage } from '@lictor/config/internal';
 import type { SnapshotDestination, SnapshotPlan } from '@lictor/server/internal';
@@ -36,7 +37,8 @@ function folderDestination(folder: string): SnapshotDestination {
       await rm(partial, { force: true }).catch(() => undefined);
       throw error;
     }
-    await syncFolder(folder);
+    // The new name must be durable before older snapshots are deleted.
+    await syncFolderIfSupported(folder);
   };
   return {
     locate,
@@ -46,14 +48,6 @@ function folderDestination(folder: string): SnapshotDestination {
     list: async (prefix) => (await readdir(folder)).filter((name) => name.startsWith(prefix)),
     delete: (name) => rm(locate(name), { force: true }),
   };
-}
-
-/** Makes the new name durable before older snapshots are deleted. Some network file systems cannot sync a folder, and do not need to. */
-async function syncFolder(folder: string): Promise<void> {
-  await using handle = await open(folder, 'r');
-  await handle.sync().catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP') throw error;
-  });
 }
 
 /** Keeps snapshots in a bucket. The AWS SDK is loaded at the first use, so a server that never leads does not hold it in memory. */

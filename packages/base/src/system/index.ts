@@ -2,7 +2,7 @@
 /** The production implementations of the ports. The core packages use the real clock and random source nowhere else. */
 export { acceptInBatches } from './node-internals/accept-in-batches.ts';
 export { AppendFile } from './append-file.ts';
-export { writeFileAtomic } from './atomic-file.ts';
+export { syncFolderIfSupported, writeFileAtomic } from './atomic-file.ts';
 export { systemClock } from './clock.ts';
 export { takesReservedDescriptor } from './descriptors.ts';
 export { freePort, isPortFree } from './free-ports.ts';

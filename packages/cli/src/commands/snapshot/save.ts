@@ -1,8 +1,8 @@
 import { createReadStream, createWriteStream } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { dirname, parse, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { systemClock, systemRandom } from '@lictor/base/system';
+import { syncFolderIfSupported, systemClock, systemRandom } from '@lictor/base/system';
 import type { LictorClient } from '@lictor/sdk';
 import { createArchiveCipher, verifyArchive } from '@lictor/server/internal';
 import { defineApiCommand, withErrorPrefix } from '../../framework/command.ts';
@@ -56,7 +56,8 @@ Usage: {program} snapshot save [options] FILE
     } finally {
       await rm(unverified, { force: true });
     }
-    await trySyncFolder(dirname(path));
+    // Backups also go to write-only folders, which cannot be opened for a sync.
+    await syncFolderIfSupported(dirname(path)).catch(() => undefined);
     print(io, `Saved and verified snapshot to index ${meta.index}`);
   },
 });
@@ -75,14 +76,4 @@ async function nameFile(file: string, append: string, { operator, agent }: Licto
     stem += `-${self.Config.Datacenter}`;
   }
   return stem + ext;
-}
-
-/** Keeps a crash from undoing the rename. */
-async function trySyncFolder(folder: string): Promise<void> {
-  try {
-    await using handle = await open(folder);
-    await handle.sync();
-  } catch {
-    // Backups also go to write-only folders and network shares, which cannot be synced.
-  }
 }

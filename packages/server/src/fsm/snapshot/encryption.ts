@@ -15,7 +15,7 @@ export interface ArchiveCipher {
 
 /** Every age file starts with these bytes. */
 export const AGE_SIGNATURE = Buffer.from('age-encryption.org/');
-/** The format's chunks have this size. The library handles one in about a millisecond, and never pauses within a part. */
+/** The format's chunks have this size. The library never yields within a part, so larger parts would block the event loop for longer. */
 const CHUNK_BYTES = 64 * 1024;
 
 /** Without recipients, the cipher leaves the archive as it is. @throws Error if a recipient is not a public key */

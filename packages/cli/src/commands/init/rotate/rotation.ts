@@ -27,7 +27,7 @@ export interface Rotation {
   readonly nodes: readonly ClusterNode[];
   /** Whether running agents get the secret without the files, so that no stage waits for them to be installed. */
   readonly endsBeforeInstall?: true;
-  /** Generates the new secret, for a rotation whose stages and attempts must all use the same one. */
+  /** Returns the text that all stages and attempts share through the journal: the new secret, or the fingerprints of the old tokens. */
   readonly createMaterial?: () => Promise<string>;
   /** Journals refer to stages by position, so a later version must keep the positions. */
   readonly stages: readonly Stage[];
