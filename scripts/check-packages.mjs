@@ -54,6 +54,7 @@ for (const name of names) checkContents(name);
 await checkContainersWithoutTestcontainers();
 symlinkSync(join(ROOT, 'packages', 'testing', 'node_modules', 'testcontainers'), join(packed, 'node_modules', 'testcontainers'));
 await checkNodeGuide();
+await checkSdkOnOwnNode();
 const libraries = names.filter((name) => entriesOf(join(ROOT, 'packages', name)).length > 0);
 for (const name of libraries) await checkEntryPoints(name);
 await checkTypes('all packages, for a bundler', libraries.map(consumerOf), BUNDLER);
@@ -142,6 +143,13 @@ async function checkNodeGuide() {
   mkdirSync(join(packed, 'node_modules', '@types'), { recursive: true });
   for (const client of DATABASE_CLIENTS) symlinkSync(join(ROOT, 'node_modules', client), join(packed, 'node_modules', client));
   await checkTypes('@lictor/sdk/connect with its peers in ESM and CommonJS', withPeers.flat(), ['--module', 'nodenext']);
+}
+
+/** An old Node could fail on newer syntax or a missing export before the SDK gets to check its version. */
+async function checkSdkOnOwnNode() {
+  const { code, output } = await run(process.execPath, ['--input-type=module', '--eval', "import '@lictor/sdk/connect'"], packed);
+  const isExplained = output.includes('Error: Lictor needs Node.js ');
+  report(`@lictor/sdk/connect: loads under Node ${process.version}, or names the version that it needs`, code === 0 || isExplained, output);
 }
 
 /** Each package by itself, since one may bring types along that another lacks. */

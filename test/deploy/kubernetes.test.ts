@@ -155,6 +155,8 @@ describe('deploy/kubernetes', () => {
     expect(load('lictor-server')).toMatchObject({
       server: true,
       bootstrapExpect: replicas,
+      // These two settings let a server keep its vote while its pod is replaced.
+      leaveOnTerminate: false,
       serverSettings: { autopilot: { MinQuorum: replicas } },
     });
     expect(load('lictor-client')).toMatchObject({ server: false });

@@ -38,6 +38,31 @@ describe('every command reports the same error for the same mistake in a file', 
     expect(agent.requests).toEqual([]);
   });
 
+  it.each([
+    ['port.json', '{"services": [{"name": "a"},\n{"name": "b", "port": "http"}]}', /port\.json:2:15: services\[1\]\.port: expected/],
+    ['twice.hcl', 'service { name = "a" }\nservice { name = "b" }', /twice\.hcl:2:1: service\[1\]: there is a second service/],
+    ['unit.hcl', 'service { name = "a"\ncheck { ttl = "10" } }', /unit\.hcl:2:9: service\.check\.ttl: missing unit/],
+    ['number.hcl', 'service { name = "a"\ncheck { interval = 10 } }', /number\.hcl:2:9: service\.check\.interval: expected a duration/],
+    ['json.hcl', '{"service": {"name": "a"\n"port": 80}}', /json\.hcl:2:1: .*a comma is missing/],
+    ['latin1.hcl', 'service { name = "a"\nmeta { owner = "Renée" } }', /latin1\.hcl:2.*illegal UTF-8 encoding/],
+    ['latin1.json', '{"service": {"name": "a",\n"meta": {"owner": "Renée"}}}', /latin1\.json:2.*illegal UTF-8 encoding/],
+  ])('validate and services register, for %s', async (name, content, message) => {
+    const path = save(name, Buffer.from(content, 'latin1'));
+    agent = await startFakeAgent({});
+    const refusal = { exitCode: 1, stdout: '', stderr: expect.stringMatching(message) };
+    expect(await run(['validate', BASE, path])).toEqual(refusal);
+    expect(await run(['services', 'register', path], { agent: agent.address })).toEqual(refusal);
+  });
+
+  it('intention create, which names the invalid one of several files', async () => {
+    const text = '{"SourceName": "web", "DestinationName": "db", "Action": "deny"}';
+    agent = await startFakeAgent({});
+    const result = await run(['intention', 'create', '-file', save('one.json', text), save('two.json', json(text))], {
+      agent: agent.address,
+    });
+    expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('two.json:2:1: ') });
+  });
+
   it('kv import, which then writes no entry', async () => {
     const entry = (value: string): string => `{ "key": "a", "flags": 0, "value": ${value} }`;
     agent = await startFakeAgent({ 'PUT /v1/kv/a': { text: 'true' } });
@@ -89,6 +114,7 @@ describe('files are read in common encodings', () => {
       expect([words, result.exitCode, result.stderr]).toEqual([words, 0, '']);
       expect(agent.requests.at(-1)).toContain(sent);
     }
+    expect(await run(['validate', BASE, save('web.json', encode('{"service": {"name": "web"}}'))])).toMatchObject({ exitCode: 0 });
   });
 
   it('and unknown keys are named', async () => {

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { startFakeAgent } from '../testing/fake-agent.ts';
 import { run } from '../testing/run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lictor-flags-'));
@@ -23,4 +24,12 @@ describe('the TLS flags of a command', () => {
     writeFileSync(caFile, '');
     expect(await ask('https://127.0.0.1:1', caFile)).toContain(`${caFile} is empty: a certificate in PEM is needed`);
   });
+});
+
+it('a command sends nothing in plain text when CONSUL_HTTP_SSL is invalid', async () => {
+  const agent = await startFakeAgent({});
+  onTestFinished(() => agent.close());
+  const result = await run(['catalog', 'datacenters', '-http-addr', agent.address], { env: { CONSUL_HTTP_SSL: 'yes' } });
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('CONSUL_HTTP_SSL is "yes"') });
+  expect(agent.requests).toEqual([]);
 });

@@ -1,6 +1,9 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { createTestConfig, loadTexts } from '@lictor/config/internal/testing';
 import { InputError, NO_TOKEN } from '@lictor/protocol/internal';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAgent, serviceOf, type TestAgent } from '../local/testing/harness.ts';
 
 const API = { token: NO_TOKEN, source: 'api' } as const;
@@ -43,6 +46,20 @@ describe('reloading', () => {
     await reload(test, { services: [WEB] });
     expect(test.agent.services.get('web')).toBe(before);
     expect(test.agent.checks.get('service:web')).toMatchObject({ Status: 'passing', Output: 'fine' });
+  });
+
+  it('never reports a passing HTTP check as critical when its service changes (hashicorp/consul#7318)', async () => {
+    const app = createServer((_request, response) => response.end());
+    await once(app.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => app.close().closeAllConnections());
+    const check = { http: `http://127.0.0.1:${(app.address() as AddressInfo).port}/`, interval: '2s' };
+    const test = await start([serviceOf({ name: 'web', tags: ['old'], check })]);
+    await test.clock.advance(2000);
+    await expect.poll(() => test.settle().then(() => test.catalog.checks.get('service:web')?.Status)).toBe('passing');
+    const earlierCalls = test.server.calls.length;
+    await reload(test, { services: [serviceOf({ name: 'web', tags: ['new'], check })] });
+    expect([test.catalog.services.get('web')?.Tags, test.catalog.checks.get('service:web')?.Status]).toEqual([['new'], 'passing']);
+    expect(JSON.stringify(test.server.calls.slice(earlierCalls))).not.toMatch(/"critical"|Catalog\.Deregister/);
   });
 
   it('registers changed definitions again with the same sidecar port', async () => {

@@ -139,6 +139,18 @@ describe('maintenance', () => {
     agent.services.setNodeMaintenance(false, '', NO_TOKEN);
     expect([...agent.checks.list().keys()].filter((id) => id.startsWith('_'))).toEqual([]);
   });
+
+  it('of the node makes an alias check critical only while it lasts (hashicorp/consul#6797)', async () => {
+    const db = serviceOf({ name: 'db', check: { ttl: '1h', status: 'passing' } });
+    const test = await start({ services: [db, serviceOf({ name: 'app', check: { id: 'alias', alias_service: 'db' } })] });
+    const statuses = [test.agent.checks.get('alias')?.Status];
+    for (const isOn of [true, false]) {
+      test.agent.services.setNodeMaintenance(isOn, '', NO_TOKEN);
+      await test.settle();
+      statuses.push(test.agent.checks.get('alias')?.Status);
+    }
+    expect(statuses).toEqual(['passing', 'critical', 'passing']);
+  });
 });
 
 describe('checks registered through the API', () => {

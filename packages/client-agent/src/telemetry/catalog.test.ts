@@ -20,7 +20,13 @@ describe('the page for Prometheus', () => {
     const clock = new FakeClock();
     const registry = createRegistry(clock, { disableHostname, known: listKnownMetrics(true, ['lan']) });
     const lines = (): string[] => registry.prometheus().split('\n');
-    const first = ['consul_rpc_request_error 0', 'consul_kvs_apply_count 0', 'consul_serf_member_failed{network="lan"} 0'];
+    const first = [
+      'consul_client_rpc_failed 0',
+      'consul_raft_state_leader 0',
+      'consul_rpc_request_error 0',
+      'consul_kvs_apply_count 0',
+      'consul_serf_member_failed{network="lan"} 0',
+    ];
     expect(lines()).toEqual(expect.arrayContaining([...first, 'consul_server_isLeader 0', 'consul_autopilot_healthy NaN']));
     for (const name of ['server.isLeader', 'autopilot.healthy', 'raft.leader.oldestLogAge']) registry.setGauge(name, 1);
     registry.setGauge('peering.healthy', 1, { peer_id: 'gone' });

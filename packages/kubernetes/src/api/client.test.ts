@@ -2,13 +2,13 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@lictor/base';
 import { systemClock, systemRandom } from '@lictor/base/system';
 import { FakeClock, MemoryLogger } from '@lictor/base/testing';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createAuthority, issueCertificate } from '../certificates/authority.ts';
 import { connectToKubernetes, MAX_CONNECTIONS } from './client.ts';
 import { Informer } from './informer.ts';
@@ -99,6 +99,18 @@ describe('a request', () => {
     }
     expect(await read).toBe('KubeError: busy');
   });
+});
+
+it('a quiet watch does not time out before the API server ends it with a bookmark', async () => {
+  const { kube, next } = await start();
+  const timeouts = vi.spyOn(Socket.prototype, 'setTimeout');
+  const watching = kube.watch(SECRETS, {}, '1', { onEvent: () => undefined, onEnd: () => undefined });
+  const { query, response } = await next();
+  response.flushHeaders();
+  await watching;
+  const sockets = timeouts.mock.contexts.filter((context) => context instanceof Socket);
+  expect(query).toMatchObject({ timeoutSeconds: '90' });
+  expect(sockets.find(({ localPort }) => localPort === response.socket?.remotePort)?.timeout).toBeGreaterThan(90_000);
 });
 
 it('an informer goes on from its bookmark, logs each failed watch, and lists again only when its version is refused', async () => {

@@ -47,6 +47,12 @@ describe('rules', () => {
     expect(warnings[0]).toContain(warning);
   });
 
+  it('for a service hold without the misspelt key that consul-k8s writes for terminating gateways', () => {
+    const { rules, warnings } = parsePolicy('service "billing" { policy = "write" intention = "read" }');
+    expect(rules.map(formatRule)).toEqual(['service "billing" { policy = "write" }']);
+    expect(warnings).toEqual([expect.stringContaining('unknown key "intention"')]);
+  });
+
   it('under a repeated JSON key all hold', () => {
     const rules = parseRules(
       '{ "key": { "a": { "policy": "deny" }, "a": { "policy": "read" } }, "key": [{ "b": { "policy": "write" } }] }',

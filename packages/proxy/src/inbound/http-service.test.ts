@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { connect as connectHttp2, type IncomingHttpHeaders, performServerHandshake } from 'node:http2';
+import { connect as connectHttp2, constants, type IncomingHttpHeaders, performServerHandshake } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { freePort } from '@lictor/base/system';
@@ -79,6 +79,25 @@ describe('an HTTP service', () => {
     expect((await text(stream)) === LARGE).toBe(true);
     expect(await trailers).toMatchObject({ 'grpc-status': '0' });
     session.destroy();
+  });
+
+  it('gets a request again that it has refused while it was closing its HTTP/2 connection', async () => {
+    const callee = await Callee.start({ Protocol: 'http2' });
+    let attempts = 0;
+    callee.onConnection = (socket) => {
+      const session = performServerHandshake(socket).on('error', () => undefined);
+      session.on('stream', (stream) => {
+        stream.on('error', () => undefined);
+        if (++attempts === 1) {
+          session.goaway(constants.NGHTTP2_NO_ERROR, 2 ** 31 - 1);
+          stream.close(constants.NGHTTP2_REFUSED_STREAM);
+        } else {
+          stream.pipe(stream);
+        }
+      });
+    };
+    expect(await callee.call('/', { method: 'POST', body: 'hello' })).toMatchObject({ status: 200, body: 'hello' });
+    expect(attempts).toBe(2);
   });
 
   it('answers 503 with the reason when the application is down', async () => {

@@ -8,6 +8,7 @@ beforeEach(async () => {
   api.server.handlers = {
     'Session.Create': () => writeReply('id'),
     'Catalog.Register': () => writeReply(undefined),
+    'Catalog.Deregister': () => writeReply(undefined),
     'Txn.Apply': () => writeReply({ Results: [], Errors: [] }),
   };
 });
@@ -45,6 +46,15 @@ describe('unknown fields', () => {
   ])('are refused by %s: %j', async (path, body) => {
     const response = await api.request(path, { method: 'PUT', body: JSON.stringify(body) });
     expect([response.status, await response.text()]).toEqual([400, 'Request decode failed: json: unknown field "Bogus"']);
+  });
+});
+
+describe('a Token in the body (hashicorp/consul#4094)', () => {
+  it.each(['register', 'deregister'])('is accepted by /v1/catalog/%s, which uses the token of the header', async (verb) => {
+    const body = JSON.stringify({ Node: 'n', Address: '10.0.0.1', Token: 'from-body' });
+    const response = await api.request(`/v1/catalog/${verb}`, { method: 'PUT', headers: { 'X-Consul-Token': 'from-header' }, body });
+    expect([response.status, api.server.calls.at(-1)?.options.token?.reveal()]).toEqual([200, 'from-header']);
+    expect(JSON.stringify(api.server.calls)).not.toContain('from-body');
   });
 });
 

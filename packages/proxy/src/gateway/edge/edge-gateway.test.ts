@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
@@ -34,6 +34,25 @@ describe('an edge gateway', () => {
     const metrics = await text(prometheusText(runtime.context.telemetry.metrics(), systemClock));
     expect(metrics).toMatch(/^envoy_cluster_upstream_rq_total{.*consul_destination_service="api".*} 1$/m);
     expect(metrics).toMatch(/^envoy_http_downstream_rq_xx{.*envoy_response_code_class="4".*} 1$/m);
+  });
+
+  it("fills Envoy's variables in request headers from the client's connection", async () => {
+    const headers = {
+      port: '%DOWNSTREAM_LOCAL_PORT%',
+      ip: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%',
+      start: 't=%START_TIME(%s.%3f)%',
+      gateway: '%HOSTNAME%',
+    };
+    const Backends = [{ Service: 'api', Weight: 1, Filters: { RequestHeaders: { Add: {}, Set: headers, Remove: [] } } }];
+    const { callee, dial } = await startEdge({ VirtualHosts: [{ Name: '*', Domains: ['*'], Rules: [{ Match: {}, Backends }] }] });
+    const socket = await dial();
+    await probe(socket);
+    expect(callee.seen[0]?.headers).toMatchObject({
+      port: String(socket.remotePort),
+      ip: '127.0.0.1',
+      start: expect.stringMatching(/^t=\d+\.\d{3}$/),
+      gateway: hostname(),
+    });
   });
 
   it('speaks HTTP/2 over TLS, and answers 421 for the host of another certificate', async () => {
