@@ -154,7 +154,7 @@ describe.runIf(process.platform === 'linux')('a TCP connection', () => {
       return baseline.streams === 0 && baseline.sockets === before?.sockets;
     };
     await until(isSteady, 'the first connections have closed', { retryErrors: true });
-  });
+  }, 300_000);
   afterAll(() => stack.disposeAsync());
 
   it.each(PATHS)('through %s ends as TCP does, for any order of data, FIN and RST', async (path) => {

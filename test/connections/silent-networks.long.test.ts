@@ -25,6 +25,8 @@ const FAULTS: Readonly<Record<string, (instance: Instance) => void>> = {
 };
 /** HTTP callers give up before any timeout of the mesh, so outlier detection sees no failure. */
 const DEADLINE_MS = 2000;
+/** Failed dials can eject an instance after each fault, and each ejection lasts 30 s longer than the one before. */
+const PATIENCE = { timeoutMs: 180_000 };
 
 let mesh: TestMesh;
 beforeAll(async () => void (mesh = await TestMesh.start()));
@@ -62,7 +64,7 @@ async function startService(Name: Protocol) {
     const answers = await Promise.all(Array.from({ length: 12 }, () => call(`/pay-${++commands}`).catch(String)));
     return [...new Set(answers)].sort().join();
   };
-  const untilServedBy = (ids: string) => until(async () => (await burst()) === ids, `all calls are served by ${ids}`);
+  const untilServedBy = (ids: string) => until(async () => (await burst()) === ids, `all calls are served by ${ids}`, PATIENCE);
   const heal = (): void => {
     process.kill(a.sidecar.process.pid, 'SIGCONT');
     for (const { firewall } of [a, b]) firewall.heal();

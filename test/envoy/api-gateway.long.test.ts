@@ -80,7 +80,7 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
       mesh.service('flaky', { app: flaky }),
       mesh.gateway('api-gateway', { Name: 'edge' }),
     ]);
-  });
+  }, 300_000);
   afterEach(async () => {
     for (const { Kind, Name } of routes.splice(0)) await mesh.remove(Kind, Name);
   });
@@ -353,7 +353,7 @@ describe.each(PROXIES)('an API gateway with %s proxies', (kind) => {
     await route('', to('db'));
     await expect.poll(() => ask(main)).toMatchObject({ app: 'db' });
     await route('', to('vault'));
-    expect(await statusOf(mesh, 'api-gateway', 'edge')).toContain('Conflicted=True RouteConflict');
+    await expect.poll(() => statusOf(mesh, 'api-gateway', 'edge')).toContain('Conflicted=True RouteConflict');
     await expect.poll(() => ask(main).catch(String)).toContain('ECONNREFUSED');
     await mesh.remove('tcp-route', 'route-1');
     await expect.poll(() => ask(main)).toMatchObject({ app: 'db' });

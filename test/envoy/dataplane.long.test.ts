@@ -15,7 +15,7 @@ const PORT_NAMES = ['app', 'api', 'web', 'upstream', 'apiAdmin', 'webAdmin', 'gr
 const API_TOKEN = { AccessorID: randomUUID(), SecretID: randomUUID(), ServiceIdentities: [{ ServiceName: 'api' }] };
 
 describe.skipIf(ENVOY === undefined || process.platform !== 'linux')('dataplanes at three servers', () => {
-  const app = createServer((_, response) => response.end('app_requests 7'));
+  const app = createServer({ keepAliveTimeout: 0 }, (_, response) => response.end('app_requests 7'));
   const statsd = createSocket('udp4');
   const statsdLines: string[] = [];
   const started: TestProcess[] = [];

@@ -50,6 +50,7 @@ describe('the gRPC port', () => {
       '-dev',
       '-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }',
     );
+    await until(() => api('GET', '/v1/acl/token/self'), 'ACLs are ready', { retryErrors: true });
     session = connectGrpc(agent.ports.grpc);
   }, 120_000);
   afterEach(async () => expect(await new RawCall(session, HEALTH_CHECK).write(EMPTY).ended).toMatchObject({ code: GRPC_STATUS.ok }));

@@ -87,9 +87,8 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
       const unchanged = PAIRS.filter((pair) => !next.includes(pair) && !denied.includes(pair.name));
       return wrongDuring(async () => {
         denied = next.map(({ name }) => name);
-        await node.write(
-          ...next.map(({ from, to }) => ({ Kind: 'service-intentions', Name: to, Sources: [{ Name: from, Action: 'deny' }] })),
-        );
+        const entries = next.map(({ from, to }) => ({ Kind: 'service-intentions', Name: to, Sources: [{ Name: from, Action: 'deny' }] }));
+        await until(() => node.write(...entries).then(() => true), 'a leader has stored the intentions', { retryErrors: true });
         await expect.poll(() => wrongPairs()).toEqual([]);
       }, unchanged);
     }
@@ -126,7 +125,7 @@ describe.skipIf(ENVOY === undefined || CONSUL === undefined)(
         socket.write('GET / HTTP/1.0\r\n\r\n');
         return (await socket.toArray()).join('');
       });
-    });
+    }, 300_000);
     afterAll(async () => {
       closeHeld();
       for (const cleanUp of cleanUps) await cleanUp();

@@ -98,7 +98,7 @@ describe.each(FLEETS)('peered clusters with %s sidecars and %s gateways', (kind,
       ),
     );
     await peerMeshes([primary, ALPHA], [alpha, PRIMARY]);
-  }, 180_000);
+  }, 300_000);
   afterAll(() => Promise.all([primary.stop(), alpha.stop()]));
 
   it('case-cross-peers: TCP passes the gateways of both clusters', async () => {

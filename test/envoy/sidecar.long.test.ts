@@ -64,7 +64,12 @@ describe.skipIf(ENVOY === undefined)('Envoy sidecars', () => {
   it('case-badauthz: close the connections of a denied caller', async () => {
     await mesh.write({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'web', Action: 'deny' }] });
     await expect.poll(() => ask(db).catch((error: unknown) => error)).toMatchObject({ code: 'ECONNRESET' });
-    expect(await mesh.admin('db-sidecar-proxy', '/stats?filter=listener.*fail_verify_san')).toMatch(/: [1-9]/);
+    // The listener's update can close a connection before its handshakes refuse the caller.
+    const refusedHandshakes = async (): Promise<string> => {
+      await ask(db).catch(String);
+      return mesh.admin('db-sidecar-proxy', '/stats?filter=listener.*fail_verify_san');
+    };
+    await expect.poll(refusedHandshakes).toMatch(/: [1-9]/);
   });
 
   it('case-upstream-config: have the limits and the passive health check of an upstream', async () => {

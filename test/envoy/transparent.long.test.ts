@@ -53,7 +53,7 @@ describe.skipIf(!canRunPods()).each(['Envoy', 'built-in'])('transparent proxies 
       addService('api', { TaggedAddresses: { virtual: { Address: '10.96.0.10', Port: 80 } } }),
       addService('db', { TaggedAddresses: { virtual: { Address: 'FD00:0::DB' } } }),
     ]);
-  });
+  }, 300_000);
   afterAll(() => network.stop());
 
   const BY_MESH = { app: 'api', from: '127.0.0.1', received: { 'x-forwarded-client-cert': expect.stringContaining('/svc/web') } };

@@ -70,8 +70,10 @@ describe.skipIf(ENVOY === undefined)('the discovery protocol with Envoy', { time
       done.abort();
       await load;
       expect([...statuses]).toEqual([200]);
-      const { stdout } = await mesh.agent.lictor('proxy', 'status', id);
-      expect(stdout).toMatch(new RegExp(`Software: +envoy 1.*Stream: +${id} from 127.0.0.1.*clusters +2 +\\w{12} +\\w+ ago`, 's'));
+      const status = async () => (await mesh.agent.lictor('proxy', 'status', id)).stdout;
+      await expect
+        .poll(status)
+        .toMatch(new RegExp(`Software: +envoy 1.*Stream: +${id} from 127.0.0.1.*clusters +2 +\\w{12} +\\w+ ago`, 's'));
     });
 
     it('names the entry and field that Envoy rejects, and keeps the route that works', async () => {
@@ -93,7 +95,7 @@ describe.skipIf(ENVOY === undefined)('the discovery protocol with Envoy', { time
       const taken = await mesh.listen(other);
       await register({ DestinationName: 'green', LocalBindPort: taken }, { DestinationName: 'blue', LocalBindPort: spare });
       await reaches(id, 'rejected');
-      expect((await reportOf(id)).Rejections).toMatchObject([{ Names: [`green:127.0.0.1:${taken}`] }]);
+      await expect.poll(async () => (await reportOf(id)).Rejections).toMatchObject([{ Names: [`green:127.0.0.1:${taken}`] }]);
       await answers(spare, 'blue');
       other.close();
       await answers(taken, 'green');

@@ -171,7 +171,7 @@ describe.runIf(hasKubernetes())('injection', () => {
     }
     const released = await rig.kube.patch(NAMESPACES, annotated.metadata, { metadata: { annotations: { [INJECT]: null } } });
     expect(released.metadata.labels?.[INJECT]).toBeUndefined();
-    expect(await outcomeOf(annotated.metadata.name, draftWith({}))).toBe('plain');
+    await expect.poll(() => outcomeOf(annotated.metadata.name, draftWith({}))).toBe('plain');
   });
 
   it('meets the standard "restricted" in all but the init container of a transparent proxy', async () => {

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { volume } from '@lictor/test-kit';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePorts, until } from '../support/process.ts';
+import { ask } from './support/apps.ts';
 import { PROXIES, TestMesh } from './support/mesh.ts';
 
 /** `LICTOR_CHANGE_SECONDS=600` gives the long run. */
@@ -47,10 +48,10 @@ it.each(PROXIES)(
     const { agent } = mesh;
     onTestFinished(() => agent.stop());
     const put = (path: string, body: unknown) => agent.json(`/v1/${path}`, { method: 'PUT', body: JSON.stringify(body) });
-    const application = createServer((request, response) => void text(request).then((body) => response.end(body)));
+    const application = createServer({ keepAliveTimeout: 0 }, (request, response) => void text(request).then((body) => response.end(body)));
     await once(application.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => application.close().closeAllConnections());
-    const [port] = await freePorts(1);
+    const [port = 0] = await freePorts(1);
     await put('config-batch', entriesOf(0));
     const Port = (application.address() as AddressInfo).port;
     for (const version of ['0', '1'])
@@ -62,6 +63,7 @@ it.each(PROXIES)(
     for (const id of ['api-0', 'api-1', 'web']) await mesh.run(`${id}-sidecar-proxy`);
     const passing = async (name: string) => (await agent.json<unknown[]>(`/v1/health/connect/${name}?passing`)).length;
     await until(async () => (await passing('api')) + (await passing('web')) === 3, 'the sidecars are ready');
+    await until(async () => (await ask(port)).status === 200, 'the caller has got the instances', { retryErrors: true });
 
     const failures: unknown[] = [];
     const load = { isRunning: true, sent: 0, seenRound: -1 };

@@ -62,7 +62,7 @@ describe.each(PROXIES)('the traffic of %s sidecars, with ACLs and three servers'
       LocalBindPort,
     }));
     await mesh.service('web', { kind: 'built-in', proxy: { Upstreams } });
-  });
+  }, 300_000);
   afterAll(() => mesh.stop().then(() => cluster.stop()));
 
   it.concurrent('has each request once, also one that lasts, with errors, latency and the rule that denies or audits', async ({

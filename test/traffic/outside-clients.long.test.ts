@@ -96,7 +96,7 @@ describe.each(PROXIES)('a client outside of the %s gateway', (kind) => {
   });
 
   it('leaves the operator a warning that a linked service with an SNI is called without TLS', async () => {
-    const { stdout } = await mesh.agent.lictor('proxy', 'status', 'exit');
-    expect(stdout).toContain('calls the service secret-linked without TLS, because it has an SNI but no CAFile');
+    const status = async () => (await mesh.agent.lictor('proxy', 'status', 'exit')).stdout;
+    await expect.poll(status).toContain('calls the service secret-linked without TLS, because it has an SNI but no CAFile');
   });
 });

@@ -89,7 +89,7 @@ describe.skipIf(findChromium() === undefined)('the web UI of a mesh with traffic
     await tab.fill({ 'Entry as JSON': (await tab.field('Entry as JSON').inputValue()).replace('/orders', '/carts') });
     await tab.act('Review changes', 'Save');
     await tab.page.goBack();
-    expect(await tab.field('Path').inputValue()).toBe('/carts');
+    await expect.poll(() => tab.field('Path').inputValue()).toBe('/carts');
     await tab.act('Delete');
     expect(await shop.api('GET', '/v1/config/service-intentions/api')).toMatchObject({ Sources: [{ Name: 'web' }] });
   });

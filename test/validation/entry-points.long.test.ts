@@ -84,6 +84,7 @@ function reloadWith(services: readonly Fields[]): ReturnType<typeof put> {
 
 beforeAll(async () => {
   agent = await (await TestAgent.create()).start('-dev', '-node=own', '-config-dir=.', aclFlag('default_policy = "deny"'));
+  await until(() => get('acl/token/self'), 'ACLs are ready', { retryErrors: true });
   const { text } = await put(['acl/token', { ServiceIdentities: [{ ServiceName: 'web' }] }]);
   webToken = (JSON.parse(text) as { SecretID: string }).SecretID;
 });

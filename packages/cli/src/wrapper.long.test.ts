@@ -72,7 +72,8 @@ async function outputUntilStopped(child: ChildProcessByStdio<null, Readable, nul
   let output = '';
   for await (const chunk of child.stdout.setEncoding('utf8') as AsyncIterable<string>) {
     output += chunk;
-    if (output.includes('Consul agent running!')) child.kill('SIGTERM');
+    // A second signal could arrive when the exiting process no longer handles it.
+    if (!child.killed && output.includes('Consul agent running!')) child.kill('SIGTERM');
   }
   return output;
 }

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 
 const [app, port, certFile, keyFile] = process.argv.slice(2);
 const server = certFile ? https.createServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) }) : http.createServer();
+server.keepAliveTimeout = 0;
 server.on('request', (request, response) => {
   const from = request.socket.remoteAddress.replace('::ffff:', '');
   text(request).then(

@@ -10,6 +10,8 @@ import { ENVOY } from '../../traffic/support/mesh.ts';
 export const HUB = '10.77.0.1';
 /** Proxies run as root, whose connections the firewall lets pass, so clients need another user. */
 const AS_CLIENT = ['setpriv', '--reuid=65534'];
+/** The pods' resolv.conf gives up after a second, which an agent on a busy machine can exceed. */
+const WITH_PATIENT_DNS = ['env', 'RES_OPTIONS=timeout:2 attempts:5'];
 
 export function canRunPods(): boolean {
   return (
@@ -73,7 +75,8 @@ export class Pod {
 
   /** Returns what an application answers, or else `{ refused }` with the proxy's answer or curl's error. */
   async call(url: string, ...flags: readonly string[]): Promise<object> {
-    const answer = await this.run(...AS_CLIENT, 'curl', '-qsSk', '--noproxy', '*', '--max-time', '20', ...flags, url).catch(String);
+    const curl = ['curl', '-qsSk', '--noproxy', '*', '--max-time', '20', ...flags, url];
+    const answer = await this.run(...WITH_PATIENT_DNS, ...AS_CLIENT, ...curl).catch(String);
     return answer.startsWith('{') ? (JSON.parse(answer) as object) : { refused: answer };
   }
 

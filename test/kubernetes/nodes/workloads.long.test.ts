@@ -166,7 +166,7 @@ describe.runIf(canRunNodes())('workloads that ran without the mesh', () => {
     const both = 'legacy-new 8080 legacy-old 8080';
     for (const caller of ['caller', 'envoy']) await expect.poll(() => answersOf(caller, ['legacy']), SLOWLY).toEqual([both]);
     await expect.poll(() => answersOf('caller', ['legacy.meshed', 'door.meshed'], 'plain'), SLOWLY).toEqual([both, both]);
-    expect(await sh('kubectl -n meshed events --for service/legacy')).toContain('PartlyMeshed');
+    await expect.poll(() => sh('kubectl -n meshed events --for service/legacy'), SLOWLY).toContain('PartlyMeshed');
     await apply('meshed', resource('ServiceDefaults', 'legacy', { mutualTLSMode: 'strict' }));
     await expect.poll(() => answersOf('caller', ['legacy']), SLOWLY).toEqual(['legacy-new 8080']);
     await sh('kubectl -n meshed delete gateway/door httproute/door');

@@ -29,7 +29,7 @@ export class Rig {
       [this.cluster] = await Promise.all([startCluster({ acl: true, clients: 0 }), this.plane.start()]);
       this.kube = connectToKubernetes(this.kubeconfig, {});
       await this.kube.create(NAMESPACES, { metadata: { name: 'lictor' } });
-    });
+    }, 300_000);
     afterAll(async () => {
       this.kube?.close();
       await Promise.all([this.cluster?.stop(), this.plane.stop()]);

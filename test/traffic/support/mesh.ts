@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { Server as HttpServer } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import type { ObservedTraffic } from '@lictor/protocol/internal';
 import { findEnvoy } from '@lictor/test-kit';
@@ -63,6 +64,8 @@ export class TestMesh {
 
   async listen(app: Server): Promise<number> {
     this.#apps.push(app);
+    // A server that closes an idle connection fails the request that a proxy sends on it at that moment.
+    if (app instanceof HttpServer) app.keepAliveTimeout = 0;
     // Envoy connects to the application for each health check of its own port, and resets that connection.
     app.on('connection', (socket) => socket.on('error', () => undefined));
     await once(app.listen(0, '127.0.0.1'), 'listening');

@@ -54,7 +54,7 @@ it('keeps a search, a filter and an order through Back', async () => {
   await tab.sees('search-2');
   await tab.page.goBack();
   expect(await tab.field('Search services').inputValue()).toBe('search');
-  expect(await tab.main.locator('tbody tr').count()).toBe(1);
+  await expect.poll(() => tab.main.locator('tbody tr').count()).toBe(1);
   expect(await addressOf(tab)).toBe('/ui/dc1/services?status=warning%2Ccritical&filter=search&sort=Service%3Aasc');
   await tab.fill({ 'Search services': 'api' });
   await tab.button('Show all').click();

@@ -23,16 +23,12 @@ describe.skipIf(consul === undefined)('Lictor and Consul 1.8.7', () => {
     expect(applyRules(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
   });
 
-  it.each(seeds())(
-    'answer the same to random requests (seed %i)',
-    async (seed) => {
-      process.stderr.write(`differential: seed ${seed}\n`);
-      const results = await onFreshPair((pair) => runDifferential(pair, generateSteps(seed, STEPS_A_ROUND)));
-      all.push(...results);
-      expect(applyRules(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
-    },
-    120_000,
-  );
+  it.each(seeds())('answer the same to random requests (seed %i)', async (seed) => {
+    process.stderr.write(`differential: seed ${seed}\n`);
+    const results = await onFreshPair((pair) => runDifferential(pair, generateSteps(seed, STEPS_A_ROUND)));
+    all.push(...results);
+    expect(applyRules(results, rules).text).toMatch(/^\d+ requests, 0 answered/);
+  });
 
   it.skipIf(isSearch || !IS_DEEP)('have no listed deviation that does not occur', () => {
     expect(applyRules(all, rules).unused).toEqual([]);

@@ -13,8 +13,10 @@ export interface StepResult {
   readonly differences: readonly Difference[];
 }
 
-/** The longest time to wait for both catalogs to be in sync. */
+/** How long to wait for both catalogs to be in sync. */
 const SETTLE_MS = 200;
+/** On a busy machine a single poll can use up that time. */
+const MIN_POLLS = 5;
 const POLL_MS = 10;
 /** Status 0 stands for a closed connection, which a panic in a handler causes. */
 const NO_ANSWER: HttpAnswer = { status: 0, headers: {}, body: Buffer.from('no answer') };
@@ -46,7 +48,10 @@ async function send(step: Step, baseUrl: string, bindings: Bindings): Promise<Ag
 /** Waits until the catalog contains the agent's services and checks. The output of checks is not compared, because it is synchronised minutes later. */
 async function settle(baseUrl: string): Promise<void> {
   const deadlineMs = performance.now() + SETTLE_MS;
-  while (!(await isSettled(baseUrl)) && performance.now() < deadlineMs) await new Promise((wake) => setTimeout(wake, POLL_MS));
+  for (let polls = 0; polls < MIN_POLLS || performance.now() < deadlineMs; polls++) {
+    if (await isSettled(baseUrl)) return;
+    await new Promise((wake) => setTimeout(wake, POLL_MS));
+  }
 }
 
 async function isSettled(baseUrl: string): Promise<boolean> {

@@ -113,18 +113,22 @@ describe('a prepared query in a snapshot', () => {
   const QUERY = { Name: 'api', Service: { Service: 'api' } };
 
   it('follows the health of the service that it finds, without waiting for its next turn', async () => {
-    const { agent, manage } = await start();
+    const { agent, manage, cluster } = await start();
     await manage('POST query', QUERY);
     const web = follow(agent.client, '', true);
     await expect.poll(web.ports).toEqual([1, 2]);
     // Each change has less time than the five seconds after which the query is executed anyway.
-    const soon = { timeout: 4000 };
+    const expectSoon = async (ports: readonly number[]): Promise<void> => {
+      const startMs = cluster.clock.monotonic();
+      await expect.poll(web.ports).toEqual(ports);
+      expect(cluster.clock.monotonic() - startMs).toBeLessThan(4000);
+    };
     await manage('PUT agent/check/fail/service:passing');
-    await expect.poll(web.ports, soon).toEqual([2]);
+    await expectSoon([2]);
     await manage('PUT agent/check/fail/service:warning');
-    await expect.poll(web.ports, soon).toEqual([]);
+    await expectSoon([]);
     await manage('PUT agent/check/pass/service:critical');
-    await expect.poll(web.ports, soon).toEqual([3]);
+    await expectSoon([3]);
   });
 
   it('is found when it is created later, and follows its definition', async () => {

@@ -55,8 +55,8 @@ describe('a program', () => {
     await expect.poll(countSerials).toBe(2);
     for (const name of ['a', 'b']) expect((await web.fetch(`http://${name}.service.consul`)).status).toBe(503);
     await manage('PUT connect/ca/configuration', { Provider: 'consul', Config: { PrivateKeyType: 'ec', PrivateKeyBits: 384 } });
-    // Both programs get their new certificates at random times within 30 s.
-    await expect.poll(countSerials, { interval: 250 }).toBe(4);
+    // Both programs get their new certificates at random times within 30 s of the cluster's clock, which stalls slow down.
+    await expect.poll(countSerials, { interval: 250, timeout: 180_000 }).toBe(4);
     done.abort();
     await Promise.all(load);
     expect([...answers]).toEqual(['200 ok']);

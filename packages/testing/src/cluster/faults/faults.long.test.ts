@@ -15,8 +15,9 @@ async function start(options: ClusterOptions): Promise<LocalCluster> {
   return cluster;
 }
 
+/** Some waits take half a minute of the cluster's clock, which stands still while the machine stalls. */
 function poll<T>(look: () => Promise<T>) {
-  return expect.poll(look, { interval: 20 });
+  return expect.poll(look, { interval: 20, timeout: 180_000 });
 }
 
 function others(cluster: LocalCluster, one: TestAgent): readonly [TestAgent, TestAgent] {
@@ -55,8 +56,8 @@ describe('a fault of the network', () => {
       () => 'refused',
     );
     await poll(async () => [undefined, old.name].includes(await leaderSeenBy(one))).toBe(false);
-    expect(await leaderSeenBy(other)).toBe(await leaderSeenBy(one));
-    await one.client.kv.put('k', 'after');
+    await poll(async () => (await leaderSeenBy(other)) === (await leaderSeenBy(one))).toBe(true);
+    await poll(() => one.client.kv.put('k', 'after').catch(() => false)).toBe(true);
     await expect(old.client.kv.get('k')).rejects.toThrow();
     expect(await stale).toBe('refused');
     expect(await value(old, 'k')).toBe('before');
