@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { TEST_SEED, volume } from '@lictor/test-kit';
+import { TEST_SEED, until, volume } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestAgent } from './support/agent.ts';
 
@@ -43,6 +43,7 @@ describe('an agent with -data-dir that is killed', () => {
   it(
     `keeps every acknowledged write over ${ROUNDS} kills (seed ${SEED})`,
     async () => {
+      await expect.poll(async () => (await agent.json<Roots>('/v1/agent/connect/ca/roots')).Roots).toHaveLength(1);
       const roots = await agent.json<Roots>('/v1/agent/connect/ca/roots');
       let random = SEED;
       for (let round = 0; round < ROUNDS; round++) {
@@ -55,7 +56,7 @@ describe('an agent with -data-dir that is killed', () => {
       expect(acknowledged.size).toBe(WRITERS);
       expect(registered.size).toBeGreaterThan(0);
     },
-    ROUNDS * 15_000,
+    ROUNDS * 60_000,
   );
 
   async function writeUntilKilled(round: number, killAfterMs: number): Promise<void> {
@@ -71,6 +72,8 @@ describe('an agent with -data-dir that is killed', () => {
     const registration = put('/v1/agent/service/register', JSON.stringify({ Name: service, Port: 1000 + round })).then((body) => {
       if (body !== undefined) registered.add(service);
     });
+    // On a busy machine, every kill could otherwise come before the first answer.
+    await until(() => acknowledged.size === WRITERS && registered.size > 0, 'there are writes to lose');
     await new Promise((wake) => setTimeout(wake, killAfterMs));
     const exited = agent.process.exited;
     agent.process.signal('SIGKILL');

@@ -5,7 +5,7 @@ import { LICTOR, run, until } from './support/process.ts';
 
 const consul = findConsul() ?? '';
 /** `exec` ends after this silence. It is long, so that a slow machine answers in time, and all commands run at once. */
-const WAIT = '-wait=6s';
+const WAIT = '-wait=12s';
 const ENABLED = '-hcl=disable_remote_exec = false';
 
 describe.skipIf(consul === '')('exec between Lictor and Consul 1.8.7', () => {

@@ -60,8 +60,8 @@ describe.skipIf(skipped)('stopping', () => {
       await shell.waitFor(/agent running!/);
       shell.write('\x03');
       await shell.exited;
-      const left = spawnSync('pgrep', ['-g', String(await shell.commandPid())], { encoding: 'utf8' });
-      expect(left.stdout).toBe('');
+      const group = String(await shell.commandPid());
+      await expect.poll(() => spawnSync('pgrep', ['-g', group], { encoding: 'utf8' }).stdout).toBe('');
     });
 
     it("survives a closed terminal, as Consul's agent does, and ends by SIGTERM", async () => {

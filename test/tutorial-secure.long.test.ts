@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { AclOperator } from './cluster/support/acl.ts';
-import { TestCluster } from './cluster/support/cluster.ts';
+import { STEADY_TIMING, TestCluster } from './cluster/support/cluster.ts';
 import type { ClusterServer } from './cluster/support/server.ts';
 import { lookUp, startProxy } from './cluster/support/services.ts';
 import { freePorts, LICTOR, missingPrograms, run, TestProcess } from './support/process.ts';
@@ -15,7 +15,7 @@ describe.skipIf(missingPrograms('socat').length > 0)('the tutorial with default 
   let operator: AclOperator;
 
   beforeAll(async () => {
-    cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', '-config-dir=.'] });
+    cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', STEADY_TIMING, '-config-dir=.'] });
     const agents = [...cluster.servers, ...cluster.clients];
     const encrypt = (await run(LICTOR, ['keygen'])).stdout.trim();
     for (const command of ['ca create', 'cert create -server', 'cert create -client'])
@@ -35,7 +35,7 @@ describe.skipIf(missingPrograms('socat').length > 0)('the tutorial with default 
     await Promise.all(cluster.clients.map((client) => client.start()));
     operator = await AclOperator.bootstrap(await cluster.agreed());
     await Promise.all(agents.map((agent) => operator.setAgentTokens(agent)));
-  });
+  }, 300_000);
   afterAll(async () => cluster.stop());
 
   /** Defines a service in a file and starts its sidecar. @returns the token of both */

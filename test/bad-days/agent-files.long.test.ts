@@ -14,7 +14,7 @@ it.runIf(requires('root, to mount small disks', CAN_MOUNT))(
   'a client agent serves on a full disk, starts on it, and writes its files again later',
   async () => {
     const acl = '-hcl=acl { enabled = true default_policy = "allow" enable_token_persistence = true }';
-    const cluster = await TestCluster.create({ servers: 1, clients: 1, args: [acl, `-encrypt=${newKey()}`] });
+    const cluster = await TestCluster.create({ servers: 1, clients: 1, args: [acl, '-retry-interval=1s', `-encrypt=${newKey()}`] });
     const [client = expect.unreachable()] = cluster.clients;
     const disk = new SmallDisk(client.dataDir);
     onTestFinished(async () => {

@@ -42,8 +42,8 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
     cluster = new InstalledCluster();
     [s1, s2, s3, c1] = cluster.machines;
     await cluster.start();
-    await s1.api('kv/color', '-X PUT -d blue');
-  });
+    await s1.apiUntilOk('kv/color', '-X PUT -d blue');
+  }, 300_000);
   beforeEach(expectWorking);
   afterEach(async ({ task }) => {
     if (task.result?.state !== 'fail') return;
@@ -126,9 +126,9 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
 
   it('restores deleted data, and loses later writes', async () => {
     const [plan, restore] = blocksOf(PAGE, 'Restoring a backup');
-    await s1.api('snapshot', '-o backup.snap');
-    await s1.api('kv/color', '-X DELETE');
-    await s1.api('kv/later', '-X PUT -d lost');
+    await s1.apiUntilOk('snapshot', '-o backup.snap');
+    await s1.apiUntilOk('kv/color', '-X DELETE');
+    await s1.apiUntilOk('kv/later', '-X PUT -d lost');
 
     expect(await paste(plan, s1)).toMatch(/\+ .*color/);
     await paste(restore, s1);
@@ -138,7 +138,7 @@ describe.runIf(canRun)(`${PAGE} (needs root)`, () => {
 
   it('restores into an empty cluster, while the proxies keep serving', async () => {
     const [, restore, stopClient, empty, start, bootstrap] = blocksOf(PAGE, 'Restoring a backup');
-    await s1.api('snapshot', '-o backup.snap');
+    await s1.apiUntilOk('snapshot', '-o backup.snap');
     for (const server of cluster.servers) await server.run('systemctl stop lictor');
 
     await paste(stopClient, c1);

@@ -68,7 +68,7 @@ describe.runIf(requires('root, to mount small disks', CAN_MOUNT))('three servers
         body: '{}',
       });
       const read = (): Promise<string> => answerOf(full, '/v1/kv/color?stale&raw', { headers: { 'X-Consul-Token': token.SecretID } });
-      await put(leader, 'color', 'old');
+      await expect.poll(() => put(leader, 'color', 'old')).toBe('200 true');
       await expect.poll(read).toBe('200 old');
       const index = (await full.fetch('/v1/kv/color?stale')).headers.get('X-Consul-Index');
       const blocked = answerOf(full, `/v1/kv/color?stale&raw&index=${index}`, { signal: AbortSignal.timeout(60_000) });
@@ -113,7 +113,8 @@ describe.runIf(requires('root, to mount small disks', CAN_MOUNT))('three servers
       const [leader, full] = await roles();
       await full.kill();
       diskOf(full).fill();
-      for (let count = 0; count < 20; count++) await put(leader, `large/${count}`, randomBytes(400_000));
+      for (let count = 0; count < 20; count++)
+        await expect.poll(() => put(leader, `large/${count}`, randomBytes(400_000))).toBe('200 true');
       const snapshots = (): number => leader.output.split('snapshot taken').length;
       const before = snapshots();
       await full.start();

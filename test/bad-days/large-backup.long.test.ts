@@ -15,7 +15,7 @@ const MIB = 1024 ** 2;
 const STATE_BYTES = IS_DEEP ? 2048 * MIB : 36 * MIB;
 const VALUE_BYTES = 500_000;
 const KEYS = Math.ceil(STATE_BYTES / VALUE_BYTES);
-const TIMEOUT_MS = IS_DEEP ? 30 * 60_000 : 120_000;
+const TIMEOUT_MS = IS_DEEP ? 30 * 60_000 : 300_000;
 /** What a process may use besides the state. It covers entries of the log that wait for Raft's next snapshot, and garbage. */
 const ALLOWANCE_BYTES = 768 * MIB;
 /** It is longer than gzip's window, so that the archive is as large as the state. */

@@ -52,7 +52,7 @@ describe.runIf(hasKubernetes())('provider=k8s with a real API server', () => {
       createPod('unknown-port', { port: 'other', status: at(7) }),
       createPod('web', { app: 'web', status: at(8) }),
     ]);
-  });
+  }, 300_000);
   afterAll(() => kubernetes.stop());
 
   it.each([

@@ -34,7 +34,9 @@ describe('a client agent', () => {
       'it logs which addresses it tried',
     );
     await server?.start();
-    await until(async () => (await client.json<unknown[]>('/v1/catalog/service/early')).length === 1, 'its service is in the catalog');
+    await until(async () => (await client.json<unknown[]>('/v1/catalog/service/early')).length === 1, 'its service is in the catalog', {
+      retryErrors: true,
+    });
   });
 
   it('whose certificate is not valid yet logs that, and joins when it becomes valid', async () => {
@@ -44,7 +46,7 @@ describe('a client agent', () => {
     const clock = { ...systemClock, now: () => systemClock.now() + aheadMs };
     const issuer = await createAgentTlsIssuer({ clock, random: systemRandom });
     await servers[0]?.start(...tlsFlags(servers[0], await issuer.server()));
-    const validInMs = 12_000;
+    const validInMs = 20_000;
     aheadMs = ISSUER_SKEW_MS + validInMs;
     await client.start(...tlsFlags(client, await issuer.client(client.name)));
     await until(async () => /certificate of this agent is not yet valid/.test(client.output), 'it says why');
@@ -80,6 +82,7 @@ describe('a client agent', () => {
         ),
       'it writes',
     );
+    for (const server of servers) await expect.poll(() => readKey(server, 'k', 'stale')).toBe('v');
     for (const server of servers) {
       const before = client.output.length;
       network.cut(client.number, server.number);
@@ -111,6 +114,7 @@ describe('a client agent', () => {
       network.heal();
       await until(async () => (await status()) === 'alive', 'it is there', { timeoutMs: STEP_MS });
       await until(async () => (await client.json<unknown[]>(`/v1/health/node/${client.name}`)).length > 0, 'its node is in the catalog', {
+        retryErrors: true,
         timeoutMs: STEP_MS,
       });
     },

@@ -40,6 +40,14 @@ function registered(client: ClusterServer): Promise<unknown> {
   );
 }
 
+function allKnowEachOther(): Promise<unknown> {
+  const agents = [...cluster.servers, ...cluster.clients];
+  return until(async () => {
+    const views = await Promise.all(agents.map((agent) => agent.json<{ Status: number }[]>('/v1/agent/members')));
+    return views.every((members) => members.filter(({ Status }) => Status === 1).length === agents.length);
+  }, 'all agents know each other');
+}
+
 async function put(agent: ClusterServer, path: string, body: unknown): Promise<void> {
   const response = await agent.fetch(path, { method: 'PUT', body: JSON.stringify(body) });
   if (!response.ok) throw new Error(`${agent.name} PUT ${path}: ${response.status} ${await response.text()}`);
@@ -51,6 +59,7 @@ function instances(agent: ClusterServer, service: string, query = ''): Promise<r
 
 describe('client agents', () => {
   it('are members of the same pool as the servers, on every agent', async () => {
+    await allKnowEachOther();
     for (const agent of [one, other, ...cluster.servers]) {
       const { stdout } = await agent.lictor('members');
       const rows = stdout
@@ -132,6 +141,7 @@ describe('client agents', () => {
     expect((await one.fetch('/v1/health/service/web')).status).toBe(500);
     await Promise.all(cluster.servers.map((server) => server.start()));
     await cluster.agreed();
+    await until(async () => (await one.fetch('/v1/catalog/nodes?consistent')).ok, 'the client has found the servers again');
     await writeKey(one, 'after/all', 'value');
     const fresh = await until(async () => {
       const answer = await one.fetch('/v1/health/service/web?cached');
@@ -142,18 +152,14 @@ describe('client agents', () => {
 
   it('are removed from the catalog when they leave', async () => {
     // The servers have just been restarted. A client tells of its leave only those members that it takes to be alive.
-    await until(async () => {
-      const views = await Promise.all([...cluster.servers, other].map((agent) => agent.json<{ Status: number }[]>('/v1/agent/members')));
-      return views.every((members) => members.filter(({ Status }) => Status === 1).length === cluster.servers.length + 2);
-    }, 'all agents know each other again');
+    await allKnowEachOther();
     expect(await other.lictor('leave')).toMatchObject({ code: 0 });
     expect(await other.exited()).toBe(0);
     await until(async () => {
       const nodes = await one.json<{ Node: string }[]>('/v1/catalog/nodes');
       return nodes.every(({ Node }) => Node !== 's5');
     }, 's5 is gone');
-    const { stdout } = await one.lictor('members');
-    expect(stdout).toMatch(/^s5\s.*\bleft\b/m);
+    await expect.poll(async () => (await one.lictor('members')).stdout).toMatch(/^s5\s.*\bleft\b/m);
   });
 });
 

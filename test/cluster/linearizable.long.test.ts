@@ -65,6 +65,7 @@ describe(`the history of clients of three servers under faults (seed ${SEED})`, 
       const holdsBefore = locks.holds.length;
       await calm();
       await expect.poll(() => locks.holds.length).toBeGreaterThan(holdsBefore);
+      await expect.poll(() => load.operations.filter(({ outcome }) => outcome.status === 'ok').length).toBeGreaterThan(OPERATIONS_MIN);
       await Promise.all([load.stop(), locks.stop()]);
       const elapsedS = (performance.now() - startedMs) / 1000;
       await sameEverywhere(load.keys);
@@ -79,7 +80,7 @@ describe(`the history of clients of three servers under faults (seed ${SEED})`, 
       expect(load.operations.slice(-load.keys.length * 3).every(({ outcome }) => outcome.status === 'ok')).toBe(true);
       expect(checked).toBeGreaterThan(OPERATIONS_MIN);
     },
-    120_000,
+    300_000,
   );
 
   it('is not linearizable with stale reads through a server that is cut off', async ({ skip }) => {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until, freePorts } from '../support/process.ts';
-import { TestCluster } from './support/cluster.ts';
-import { type RaftPeer, listPeers, readKey, writeKey } from './support/operator.ts';
+import { STEADY_TIMING, TestCluster } from './support/cluster.ts';
+import { listPeers, readKey, writeKey } from './support/operator.ts';
 import { ClusterServer } from './support/server.ts';
 
 /** Operations on three servers by the command line and HTTP: `operator raft`, autopilot, snapshots and peers.json. */
@@ -11,7 +11,7 @@ const STEP_MS = 60_000;
 describe('three servers', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.create({ spare: 2, args: ['-hcl=autopilot { server_stabilization_time = "1s" }'] });
+    cluster = await TestCluster.create({ spare: 2, args: [STEADY_TIMING, '-hcl=autopilot { server_stabilization_time = "1s" }'] });
     await cluster.start();
   });
   afterAll(async () => cluster.stop());
@@ -27,8 +27,8 @@ describe('three servers', () => {
     for (const server of cluster.servers) {
       expect((await server.json<string[]>('/v1/status/peers')).toSorted()).toEqual(addresses);
     }
-    const names = await cluster.servers[0]?.json<{ Node: string }[]>('/v1/catalog/nodes');
-    expect(names?.map(({ Node }) => Node).toSorted()).toEqual(['s1', 's2', 's3']);
+    const nodes = async () => cluster.servers[0]?.json<{ Node: string }[]>('/v1/catalog/nodes');
+    await expect.poll(async () => (await nodes())?.map(({ Node }) => Node).toSorted()).toEqual(['s1', 's2', 's3']);
   });
 
   it('accept writes through each server and return them through each', async () => {
@@ -81,18 +81,18 @@ describe('three servers', () => {
 
   it('add a fourth server as non-voter, and promote it when it is stable', async () => {
     const fourth = cluster.spares[0] as ClusterServer;
-    await fourth.start();
     const leader = await cluster.agreed();
-    const seen: RaftPeer[] = [];
-    await until(async () => {
-      const peer = (await listPeers(leader)).find(({ node }) => node === fourth.name);
-      if (peer !== undefined) seen.push(peer);
-      return peer?.voter;
-    }, 'the fourth votes');
-    expect(seen[0]?.voter).toBe(false);
+    // The command can take longer to start than the server stays without a vote, so the first look uses HTTP.
+    const findFourth = async () => {
+      const { Servers } = await leader.json<{ Servers: { Node: string; Voter: boolean }[] }>('/v1/operator/raft/configuration');
+      return Servers.find(({ Node }) => Node === fourth.name);
+    };
+    const [added] = await Promise.all([until(findFourth, 'the fourth is a peer'), fourth.start()]);
+    expect(added.Voter).toBe(false);
+    await until(async () => (await listPeers(leader)).find(({ node }) => node === fourth.name)?.voter, 'the fourth votes');
     expect(await readKey(fourth, 'through/s1')).toBe('value 0');
-    const health = await leader.json<{ Healthy: boolean; Servers: { Name: string }[] }>('/v1/operator/autopilot/health');
-    expect(health.Servers.map(({ Name }) => Name).toSorted()).toEqual(['s1', 's2', 's3', 's4']);
+    const health = () => leader.json<{ Healthy: boolean; Servers: { Name: string }[] }>('/v1/operator/autopilot/health');
+    await expect.poll(async () => (await health()).Servers.map(({ Name }) => Name).toSorted()).toEqual(['s1', 's2', 's3', 's4']);
   });
 
   it('remove a server that leaves from the peers, after it has transferred leadership', async () => {
@@ -183,7 +183,7 @@ describe('a server of another cluster', () => {
   let cluster: TestCluster;
   let foreignServer: ClusterServer;
   beforeAll(async () => {
-    cluster = await TestCluster.create();
+    cluster = await TestCluster.create({ args: [STEADY_TIMING] });
     await cluster.start();
     const [http = 0, dns = 0, grpc = 0, server = 0, serfLan = 0, serfWan = 0] = await freePorts(6);
     const ports = { http, dns, grpc, server, 'serf-lan': serfLan, 'serf-wan': serfWan };

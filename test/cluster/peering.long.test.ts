@@ -2,6 +2,7 @@ import { Resolver } from 'node:dns/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestAgent } from '../support/agent.ts';
 import { freePorts, until } from '../support/process.ts';
+import { STEADY_TIMING } from './support/cluster.ts';
 
 const SOON = { timeout: 60_000, interval: 200 };
 
@@ -20,7 +21,7 @@ describe('a cluster of three servers with a peer', () => {
     east = [await TestAgent.create(), await TestAgent.create(), await TestAgent.create()];
     west = await TestAgent.create();
     const ports = await freePorts(3);
-    const flags = ['-server', '-bootstrap-expect=3', '-bind=127.0.0.1', '-data-dir=data', '-hcl=performance { raft_multiplier = 1 }'];
+    const flags = ['-server', '-bootstrap-expect=3', '-bind=127.0.0.1', '-data-dir=data', STEADY_TIMING];
     const joins = east.map((server) => `-retry-join=127.0.0.1:${server.ports['serf-lan']}`);
     await Promise.all(east.map((server, at) => server.start(...flags, ...joins, `-node=s${at}`, `-grpc-tls-port=${ports[at]}`)));
     await west.start('-dev');

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until, ROOT } from '../support/process.ts';
-import { TestCluster } from './support/cluster.ts';
+import { STEADY_TIMING, TestCluster } from './support/cluster.ts';
 import { nextBuild } from './support/next-build.ts';
 import type { ClusterServer } from './support/server.ts';
 import { KEY_WRITES, SteadyLoad, type SteadyRequest } from './support/steady-load.ts';
@@ -35,7 +35,10 @@ describe('a cluster whose agents are restarted one after the other', () => {
   let other: ClusterServer;
 
   beforeAll(async () => {
-    cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', '-hcl=autopilot { server_stabilization_time = "1s" }'] });
+    cluster = await TestCluster.create({
+      clients: 2,
+      args: ['-retry-interval=1s', STEADY_TIMING, '-hcl=autopilot { server_stabilization_time = "1s" }'],
+    });
     const [first, second] = cluster.clients;
     if (first === undefined || second === undefined) throw new Error('two clients');
     [healthy, other] = [first, second];
@@ -73,11 +76,12 @@ describe('a cluster whose agents are restarted one after the other', () => {
   });
 
   it('advertises which version each agent is', async () => {
+    await until(async () => (await members()).get(other.name)?.build === NEXT, 'gossip has spread the last restart');
     const builds = await members();
     for (const { name } of [...cluster.servers, other]) expect(builds.get(name)?.build).toBe(NEXT);
     expect(builds.get(healthy.name)?.build).not.toBe(NEXT);
-    const { Servers } = await healthy.json<{ Servers: { Version: string }[] }>('/v1/operator/autopilot/health');
-    expect(Servers.map(({ Version }) => Version)).toEqual([NEXT, NEXT, NEXT]);
+    const health = () => healthy.json<{ Servers: { Version: string }[] }>('/v1/operator/autopilot/health');
+    await expect.poll(async () => (await health()).Servers.map(({ Version }) => Version)).toEqual([NEXT, NEXT, NEXT]);
     expect((await other.json<{ Config: { Version: string } }>('/v1/agent/self')).Config.Version).toBe(NEXT);
   });
 

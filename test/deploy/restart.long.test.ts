@@ -75,7 +75,7 @@ describe('servers with the settings of deploy/kubernetes', { timeout: 240_000 },
   it('become ready at their first start', async () => {
     for (const server of voters) start(server);
     await untilReady(...voters);
-    expect(voters.map(probe)).toEqual(['ready', 'ready', 'ready']);
+    await expect.poll(() => voters.map(probe), PATIENT).toEqual(['ready', 'ready', 'ready']);
   });
 
   it('accept writes throughout a rolling restart in which each is seen as failed', async () => {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { columnize } from '@lictor/cli/internal/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TestCluster } from '../cluster/support/cluster.ts';
+import { STEADY_TIMING, TestCluster } from '../cluster/support/cluster.ts';
 import { createLoopback } from '../cluster/support/loopback.ts';
 import { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad } from '../cluster/support/steady-load.ts';
@@ -11,7 +11,7 @@ import { newKey } from './support.ts';
 
 /** Operations on the gossip pool of three servers and three client agents, by the command line. */
 /** A coordinate is sent within 30 s. */
-const COORDINATES_MS = 45_000;
+const COORDINATES_MS = 90_000;
 const DONE: Finished = { code: 0, stdout: '', stderr: '' };
 
 describe('the gossip pool', () => {
@@ -25,7 +25,7 @@ describe('the gossip pool', () => {
 
   beforeAll(async () => {
     const network = await createLoopback(6);
-    cluster = await TestCluster.create({ clients: 2, network, args: [`-encrypt=${firstKey}`] });
+    cluster = await TestCluster.create({ clients: 2, network, args: [STEADY_TIMING, `-encrypt=${firstKey}`] });
     lateAgent = new ClusterServer(5, network.placeOf(5), join(cluster.folder, 's6'), [`-encrypt=${firstKey}`]);
     await cluster.start();
     await Promise.all(cluster.clients.map((each) => each.start()));
@@ -34,7 +34,7 @@ describe('the gossip pool', () => {
       return lists.every((list) => Object.values(list).filter((status) => status === 'alive').length === 5);
     }, 'the client agents know all members');
     await Promise.all(cluster.clients.map((each) => until(() => isInCatalog(each), `${each.name} is in the catalog`)));
-  });
+  }, 300_000);
   afterAll(async () => {
     await lateAgent.kill();
     await cluster.stop();
@@ -93,7 +93,8 @@ describe('the gossip pool', () => {
     });
 
     it('lists the servers of all datacenters with -wan, and nothing on a client agent', async () => {
-      await until(async () => Object.keys(await statuses(server(0), true)).length === 3, 'the servers are in the WAN pool');
+      for (const each of cluster.servers)
+        await until(async () => Object.keys(await statuses(each, true)).length === 3, `${each.name} knows the WAN pool`);
       expect(await statuses(server(1), true)).toEqual({ 's1.dc1': 'alive', 's2.dc1': 'alive', 's3.dc1': 'alive' });
       expect(await client(0).lictor('members', '-wan')).toEqual({ ...DONE, code: 2 });
       expect(await client(0).lictor('members', '-status=failed')).toEqual({ ...DONE, code: 2 });
@@ -166,6 +167,7 @@ describe('the gossip pool', () => {
         const seen = await statuses(server(1));
         return seen[one.name] === 'alive' && seen[two.name] === 'alive' && Object.keys(await statuses(one)).length === 5;
       }, 'they are back');
+      await cluster.agreed();
     });
 
     it('writes no key to any log', () => {

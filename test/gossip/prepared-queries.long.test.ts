@@ -36,7 +36,7 @@ describe('prepared queries across datacenters', () => {
     const agent = (at: number, args: readonly string[]): ClusterServer =>
       new ClusterServer(at, network.placeOf(at), join(folder, `s${at + 1}`), [`-encrypt=${key}`, ...GOSSIP, ...args]);
     servers = DATACENTERS.map((datacenter, at) => agent(at, ['-server', '-bootstrap', `-datacenter=${datacenter}`]));
-    client = agent(3, [`-retry-join=${servers[0]?.joinAddress}`]);
+    client = agent(3, ['-retry-interval=1s', `-retry-join=${servers[0]?.joinAddress}`]);
     await Promise.all([...servers, client].map((each) => each.start()));
     const [first, ...others] = servers;
     const wide = others.map(({ place: { host, ports } }) => `${host}:${ports['serf-wan']}`);

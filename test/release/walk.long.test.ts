@@ -129,7 +129,7 @@ describe.runIf(canRunMachines())('an operator with clean Debian machines (needs 
     expect(await machines.run('c2', 'systemctl show --property=NRestarts --value lictor-node-proxy')).toBe('0\n');
     await expect.poll(call, SLOWLY).toContain(ANSWER);
     await expectNoFindings();
-    expect(await doctor()).toMatch(new RegExp(`^versions .*${NEXT_VERSION}`, 'm'));
+    await expect.poll(doctor, SLOWLY).toMatch(new RegExp(`^versions .*${NEXT_VERSION}`, 'm'));
   });
 
   it('gives an agent its token as a credential of systemd', async () => {

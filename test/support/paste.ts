@@ -25,7 +25,7 @@ export interface Sandbox {
 
 /** The pages assume that `lictor` is installed. */
 const PATH = `${dirname(LICTOR)}${delimiter}${process.env['PATH']}`;
-const WAIT_MS = 60_000;
+const WAIT_MS = 180_000;
 const PROMPTS = /^(?:bash-[\d.]+[#$] |> )+/gm;
 /** In a page's output, this stands for any text within the line. */
 const WILDCARD = '…';

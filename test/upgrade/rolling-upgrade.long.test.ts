@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { IssuedCert } from '@lictor/protocol/internal';
 import { sampleOf } from '@lictor/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TestCluster } from '../cluster/support/cluster.ts';
+import { STEADY_TIMING, TestCluster } from '../cluster/support/cluster.ts';
 import { readKey, writeKey } from '../cluster/support/operator.ts';
 import type { ClusterServer } from '../cluster/support/server.ts';
 import { KEY_WRITES, SteadyLoad, type SteadyRequest } from '../cluster/support/steady-load.ts';
@@ -95,7 +95,10 @@ describe.runIf(hasHistory()).each(sampleOf(RELEASES, 1))('a cluster of release %
   beforeAll(async () => {
     old = await earlierProgram(release);
     sample = new Sample(release);
-    cluster = await TestCluster.create({ clients: 2, args: ['-retry-interval=1s', ...sample.flags, ...tokenFlags('default')] });
+    cluster = await TestCluster.create({
+      clients: 2,
+      args: ['-retry-interval=1s', STEADY_TIMING, ...sample.flags, ...tokenFlags('default')],
+    });
     for (const server of cluster.servers) cpSync(join(sample.folder, server.name), server.dataDir, { recursive: true });
     const [first] = cluster.clients;
     if (first === undefined) throw new Error('one client');

@@ -39,8 +39,8 @@ export class InstalledCluster {
     await first.run('lictor init tokens');
     await install(client);
 
-    for (const service of SERVICES) await client.api('agent/service/register', `-X PUT -d '${JSON.stringify(service)}'`);
-    await client.api('connect/intentions/exact?source=web&destination=echo', `-X PUT -d '{"Action": "allow"}'`);
+    for (const service of SERVICES) await client.apiUntilOk('agent/service/register', `-X PUT -d '${JSON.stringify(service)}'`);
+    await client.apiUntilOk('connect/intentions/exact?source=web&destination=echo', `-X PUT -d '{"Action": "allow"}'`);
     await client.run(`socat tcp-listen:8181,bind=127.0.0.1,fork pipe &>/dev/null &
       lictor connect proxy -all &>/run/proxy.log &`);
   }

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { ServerPlace } from '../../cluster/support/network.ts';
-import { type Finished, ROOT, run, TestProcess } from '../../support/process.ts';
+import { type Finished, ROOT, run, TestProcess, until } from '../../support/process.ts';
 
 /** These mounts are private to the machine. The clone is mounted again because the user `lictor` may be unable to enter the folders above it. */
 const BOOT = `
@@ -55,6 +55,11 @@ export class Machine {
   /** Returns the body of the local agent's answer. curl costs far less than Lictor's command. */
   api(path: string, curlFlags = ''): Promise<string> {
     return this.run(`curl -sS -H "X-Consul-Token: $CONSUL_HTTP_TOKEN" ${curlFlags} 'http://127.0.0.1:8500/v1/${path}'`);
+  }
+
+  /** Repeats a request that prepares a test until it succeeds, because an election can fail it. */
+  async apiUntilOk(path: string, curlFlags: string): Promise<void> {
+    await until(() => this.api(path, `--fail ${curlFlags}`), `${this.name} accepts ${path}`, { retryErrors: true });
   }
 
   /** Returns what the agent has logged since its last start. */

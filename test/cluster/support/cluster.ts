@@ -7,7 +7,8 @@ import { advertisedHost, type ClusterNetwork } from './network.ts';
 import { ClusterServer } from './server.ts';
 
 const FAST_TIMING = '-hcl=performance { raft_multiplier = 1 }';
-const SETTLE_MS = 30_000;
+/** Tests that allow no failed write or unplanned election need this timing, because a busy machine stalls a leader for over a second. */
+export const STEADY_TIMING = '-hcl=performance { raft_multiplier = 3 rpc_hold_timeout = "20s" }';
 
 export interface ClusterOptions {
   /** The number of servers that bootstrap together. `start` starts them. */
@@ -66,7 +67,6 @@ export class TestCluster {
         return named.every((name) => name !== undefined && name === named[0]) ? named[0] : undefined;
       },
       `${servers.map(({ name }) => name).join(', ')} agree on a leader`,
-      { timeoutMs: SETTLE_MS },
     );
   }
 

@@ -18,6 +18,8 @@ export type ReadMode = '' | '?consistent' | '?stale';
 
 /** The timeout is short, because a client sends nothing while it waits for a server that is cut off. */
 const DEADLINE_MS = 1000;
+/** The reads after the end of the load must be answered, also during an election or on a busy machine. */
+const LAST_READ_DEADLINE_MS = 30_000;
 const USUAL_MODES: readonly ReadMode[] = ['', '?consistent'];
 const PAUSE_MS = { min: 5, max: 25 };
 
@@ -91,9 +93,10 @@ export class HistoryLoad {
   #send(server: ClusterServer, key: string, call: Call, readMode: string): Promise<Answered> {
     const { host, ports } = server.place;
     const [method, query] = toRequest(call, readMode);
+    const deadlineMs = this.#stopped ? LAST_READ_DEADLINE_MS : DEADLINE_MS;
     return new Promise((done) => {
       const options = { host, port: ports.http, path: `/v1/kv/${key}${query}`, method, agent: this.#http };
-      const sent = request({ ...options, signal: AbortSignal.timeout(DEADLINE_MS) }, (response) => {
+      const sent = request({ ...options, signal: AbortSignal.timeout(deadlineMs) }, (response) => {
         let text = '';
         response.setEncoding('utf8');
         response.on('data', (chunk: string) => (text += chunk));

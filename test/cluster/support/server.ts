@@ -98,9 +98,9 @@ export class ClusterServer {
     return run(PROGRAM, args, { env: { CONSUL_HTTP_ADDR: this.httpAddress } });
   }
 
-  /** Sends an HTTP request with a timeout of 10 s. */
+  /** Sends an HTTP request with a timeout of 30 s, which is well above the time for which an agent holds a call. */
   fetch(path: string, init: RequestInit = {}): Promise<Response> {
-    return fetch(`http://${this.httpAddress}${path}`, { signal: AbortSignal.timeout(10_000), ...init });
+    return fetch(`http://${this.httpAddress}${path}`, { signal: AbortSignal.timeout(30_000), ...init });
   }
 
   async json<T>(path: string, init: RequestInit = {}): Promise<T> {

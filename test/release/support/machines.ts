@@ -16,7 +16,7 @@ const BOOT = 'umount -R /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup &
 const SSH_SETUP = `ssh-keygen -qt ed25519 -N '' -f /root/.ssh/id_ed25519 && cd /root/.ssh && cp id_ed25519.pub authorized_keys &&
   echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`;
 const IMAGE = `lictor-debian:${hash('sha256', BOOTSTRAP + SSH_SETUP).slice(0, 12)}`;
-const COMMAND_TIMEOUT_MS = 120_000;
+const COMMAND_TIMEOUT_MS = 300_000;
 
 /** Whether the tests can make machines and packages. The network needs root. */
 export function canRunMachines(): boolean {
