@@ -33,11 +33,11 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
     ['killed', (leader: StartedLictorContainer) => leader.kill(), (leader: StartedLictorContainer) => leader.revive()],
     ['paused', (leader: StartedLictorContainer) => leader.pause(), (leader: StartedLictorContainer) => leader.resume()],
   ])('accept writes when the leader is %s, and it follows when it is back', async (what, fail, mend) => {
+    await mustWrite(`${what}/before`);
     const leader = await cluster.leader();
-    await write(`${what}/before`);
     await fail(leader);
     try {
-      await until(() => write(`${what}/meanwhile`), `a write after the leader was ${what}`, { timeoutMs: TIMEOUT_MS });
+      await mustWrite(`${what}/meanwhile`);
       expect(await cluster.leader(leader)).not.toBe(leader);
     } finally {
       await mend(leader);
@@ -49,11 +49,11 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
   });
 
   it('replace a leader that is cut off, which then serves neither reads nor writes', async () => {
+    await mustWrite('cut/before');
     const leader = await cluster.leader();
-    await write('cut/before');
     await cluster.cut(leader);
     try {
-      await until(() => write('cut/meanwhile'), 'a write without it', { timeoutMs: TIMEOUT_MS });
+      await mustWrite('cut/meanwhile');
       expect(await cluster.leader(leader)).not.toBe(leader);
       const refused = /No cluster leader|timeout|leadership/i;
       const answers = [leader.lictor('kv', 'get', 'cut/before'), leader.lictor('kv', 'put', 'cut/lost', '1')];
@@ -62,18 +62,19 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
       await cluster.heal(leader);
     }
     await until(threeVoters, 'three voters again', { timeoutMs: TIMEOUT_MS });
-    const keys = await Promise.all(['before', 'meanwhile', 'lost'].map((key) => api.kv.get(`cut/${key}`)));
-    expect(keys.map(({ value }) => value !== undefined)).toEqual([true, true, false]);
+    const keys = await until(() => api.kv.keys('cut/'), 'a read', { timeoutMs: TIMEOUT_MS, retryErrors: true });
+    expect(keys.value).toEqual(['cut/before', 'cut/meanwhile']);
   });
 
   it('have a client agent that answers from its cache and authorises connections without any server', async () => {
     await api.agent.registerService({ Name: 'echo', Port: 9090 });
+    await mustWrite('ready');
     await api.connect.createIntention({ SourceName: 'caller', DestinationName: 'echo', Action: 'allow' });
     await until(async () => (await api.health.service('echo')).value.length === 1, 'the service is in the catalog');
     const before = await ask();
     expect(before).toMatchObject({ instances: 1, Authorized: true });
     await Promise.all(cluster.servers.map((server) => server.kill()));
-    expect(await write('in-vain')).toBeUndefined();
+    await expect(api.kv.put('in-vain', 'value')).rejects.toThrow(Error);
     const after = await until(
       async () => {
         const answer = await ask();
@@ -92,7 +93,7 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
       must('docker', ['network', 'connect', `--ip=${addresses.pop()}`, network, server.getId()]);
     }
     await Promise.all(cluster.servers.toReversed().map((server) => server.revive()));
-    await until(() => write('again'), 'a write', { timeoutMs: TIMEOUT_MS });
+    await mustWrite('again');
     await cluster.leader();
     await until(threeVoters, 'three voters again', { timeoutMs: TIMEOUT_MS });
     // Gossip gives a name to another address 30 s after the member failed (`deadReclaimMs`).
@@ -101,8 +102,9 @@ describe.skipIf(skipped)('three servers and a client in containers', () => {
     await until(async () => (await ask()).instances === 2, 'the cache follows again', { timeoutMs: TIMEOUT_MS });
   });
 
-  function write(key: string): Promise<boolean | undefined> {
-    return api.kv.put(key, 'value').catch(() => undefined);
+  /** Repeats a write until it is acknowledged, because connections to a server that has just returned may still fail. */
+  async function mustWrite(key: string): Promise<void> {
+    await until(() => api.kv.put(key, 'value'), `${key} is written`, { timeoutMs: TIMEOUT_MS, retryErrors: true });
   }
 
   async function threeVoters(): Promise<boolean> {
