@@ -68,6 +68,25 @@ it.skipIf(!canPaste('curl', 'openssl'))('secrets are rotated without a failed ca
   }
 });
 
+it.runIf(IS_DEEP && canPaste('curl', 'openssl'))('the remedies for a leaked service key and a leaked snapshot work', async () => {
+  const cluster = new RunningCluster(await createWorkstation());
+  const { sh, asOperator } = cluster.workstation;
+  await cluster.start();
+  await asOperator('lictor intention create -replace -deny web api');
+  await until(() => cluster.calls().endsWith('x'.repeat(10)), "web's valid certificate is of no use");
+  await asOperator('lictor intention create -replace web api');
+
+  await sh('cp -a lictor-cluster before');
+  const tokens = ['management-token', 'node-tokens', 'service-tokens'];
+  for (const secret of tokens) await cluster.rotate(`-force ${secret}`);
+  const leakedRoot = JSON.parse(await cluster.api('connect/ca/roots')).ActiveRootID;
+  const config = { Provider: 'consul', Config: { PrivateKeyType: 'ec', PrivateKeyBits: 384 } };
+  await asOperator(`echo '${JSON.stringify(config)}' >ca.json; lictor connect ca set-config -config-file ca.json`);
+  await cluster.restart('snapshot, leak');
+  for (const secret of tokens) await SECRETS[secret]?.(cluster);
+  expect(JSON.parse(await cluster.api('connect/ca/roots')).ActiveRootID).not.toBe(leakedRoot);
+});
+
 class RunningCluster {
   readonly workstation: Workstation;
   /** The last group of each machine's address. */

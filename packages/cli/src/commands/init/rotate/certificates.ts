@@ -23,14 +23,16 @@ export function rotateCertificates(context: RotationContext): Rotation {
  */
 export function rotateCa(context: RotationContext): Rotation {
   const { folder, cluster, deps } = context;
-  const trust = async (pems: readonly string[]): Promise<void> => {
-    for (const holder of holdersOf(cluster)) folder.replace(holder, 'ca.pem', pems.join(''));
+  const servers = serversOf(cluster).map(({ name }) => name);
+  const trust = async (pems: readonly string[], holders = holdersOf(cluster)): Promise<void> => {
+    for (const holder of holders) folder.replace(holder, 'ca.pem', pems.join(''));
   };
   const findUnmetByAll = async (pems: readonly string[], label: string, isUsed: boolean) => {
     const { all: nodes } = await listNodes(context);
     const expectations = pems.map((pem) => ({ fingerprint: fingerprintOf(pem, JOURNAL), label, nodes, isUsed }));
     return findUnmet(context, expectations);
   };
+  const findOldCaUsers = (material: string) => findUnmetByAll(casOf(material).old, 'the old CA', false);
   return {
     nodes: cluster.nodes,
     createMaterial: async () => {
@@ -52,8 +54,11 @@ export function rotateCa(context: RotationContext): Rotation {
         },
       },
       waitForCertificates(context),
-      { kind: 'change', summary: 'Removed the old CA from the files.', apply: (material) => trust(casOf(material).next) },
-      { kind: 'wait', findObstacles: (material) => findUnmetByAll(casOf(material).old, 'the old CA', false) },
+      // A client that starts also trusts the CAs that the servers list, so the servers must drop the old one before any client does.
+      { kind: 'change', summary: "Removed the old CA from the servers' files.", apply: (material) => trust(casOf(material).next, servers) },
+      { kind: 'wait', findObstacles: async (material) => (await findOldCaUsers(material)).filter(({ node }) => servers.includes(node)) },
+      { kind: 'change', summary: 'Removed the old CA from the other files.', apply: (material) => trust(casOf(material).next) },
+      { kind: 'wait', findObstacles: findOldCaUsers },
     ],
   };
 }
