@@ -134,7 +134,7 @@ function readSources(
   if (first !== undefined) throw joinInputErrors([first, ...others]);
   // Secrets and certificates often lie beside the configuration, and are no misnamed part of it.
   const skipped = found.skipped
-    .filter((path) => !secrets.isSecretFile(path) && !path.endsWith('.pem'))
+    .filter((path) => !secrets.isSecretFile(path) && !/\.(?:pem|token)$/.test(path))
     .map((path) => `skipping file ${path}, extension must be .hcl or .json, or config format must be set`);
   return {
     values: mergeRaw([defaultSource(request.isDevMode), withoutOverrides(fetched, own), withoutDefaultZeros(own)]),

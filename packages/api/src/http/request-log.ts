@@ -1,5 +1,5 @@
 import { joinHostPort, type Logger, type LogLevel } from '@lictor/base';
-import type { LictorError } from '@lictor/protocol/internal';
+import { type LictorError, TokenMissingError } from '@lictor/protocol/internal';
 import type { AuditedCall } from '../contracts/index.ts';
 import type { ApiRequest } from './request/api-request.ts';
 
@@ -40,7 +40,9 @@ export class RequestLog {
       this.#logger.debug('Request cancelled', describe(request));
       return;
     }
-    this.#logger.error('Request error', { ...describe(request), error: error.message });
+    // Setup tools read a token to find out whether they have to create it.
+    const level = error instanceof TokenMissingError ? 'warn' : 'error';
+    this.#logger[level]('Request error', { ...describe(request), error: error.message });
   }
 }
 

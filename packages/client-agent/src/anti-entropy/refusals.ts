@@ -1,3 +1,4 @@
+import type { Logger } from '@lictor/base';
 import { type ErrorCode, LictorError } from '@lictor/protocol/internal';
 import type { LocalState, Refusal } from '../local/state.ts';
 
@@ -41,6 +42,11 @@ export function* refusedWrites({ nodeRefusal, services, checks }: LocalState): G
 export function resetRetries({ readRefusal, nodeRefusal, services, checks }: LocalState): void {
   const ofRows = [...services.values(), ...checks.values()].map(({ refusal }) => refusal);
   for (const refusal of [readRefusal, nodeRefusal, ...ofRows]) if (refusal !== undefined) refusal.count = 0;
+}
+
+/** Every new cluster is at first without a leader and without its tokens, so these two causes are only warnings. */
+export function logSyncFailure(logger: Logger, error: LictorError): void {
+  logger[error.code === 'no-leader' || isDenied(error) ? 'warn' : 'error']('failed to sync remote state', { error: error.message });
 }
 
 export function isDenied(error: unknown): boolean {

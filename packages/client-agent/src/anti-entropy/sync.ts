@@ -11,7 +11,7 @@ import {
 import type { CheckRecord, LocalState, ServiceRecord } from '../local/index.ts';
 import { compareWithCatalog, type NodeInfo } from './compare.ts';
 import { toRegisterCheck, toRegisterService } from './content.ts';
-import { attempt, isDenied } from './refusals.ts';
+import { attempt, isDenied, logSyncFailure } from './refusals.ts';
 
 /** Concurrent writes. The servers' log commits those that arrive together as one batch. */
 const CONCURRENCY = 16;
@@ -41,7 +41,7 @@ export async function syncFull(deps: SyncDeps, signal: AbortSignal): Promise<voi
   if (state.nodeRefusal !== undefined) state.isNodeInSync = false;
   // Services have their own tokens, so their changes are written even if the agent's token cannot read.
   state.readRefusal = await attempt(() => markDifferences(deps, signal), state.readRefusal);
-  if (state.readRefusal !== undefined) logger.error('failed to sync remote state', { error: state.readRefusal.error.message });
+  if (state.readRefusal !== undefined) logSyncFailure(logger, state.readRefusal.error);
   for (const row of refused) if (row.isInSync) row.refusal = undefined;
   await syncChanges(deps, signal);
 }

@@ -1,6 +1,6 @@
-import { type Backoff, backoffMs, type Clock, messageOf, type Random, type Timer } from '@lictor/base';
+import { type Backoff, backoffMs, type Clock, type Random, type Timer } from '@lictor/base';
 import { type ErrorCode, LictorError, type RefusedWrite } from '@lictor/protocol/internal';
-import { isDenied, refusedWrites, resetRetries } from './refusals.ts';
+import { isDenied, logSyncFailure, refusedWrites, resetRetries } from './refusals.ts';
 import { type SyncEffects, SyncSchedule } from './schedule.ts';
 import { syncChanges, type SyncDeps, syncFull } from './sync.ts';
 
@@ -157,7 +157,7 @@ export class Syncer {
     } catch (error) {
       if (signal.aborted) return;
       this.#recordOutcome(LictorError.from(error));
-      logger.error('failed to sync remote state', { error: messageOf(error) });
+      logSyncFailure(logger, LictorError.from(error));
       this.#apply(this.#schedule.failed(clock.monotonic(), error));
       this.#release();
     }

@@ -55,7 +55,7 @@ describe('coordinates for the servers', () => {
     const { clock, server, logger } = setUp();
     server.handlers = {
       'Coordinate.Update': () => {
-        throw new LictorError(server.calls.length === 1 ? 'no-leader' : 'permission-denied', 'no');
+        throw new LictorError(server.calls.length === 1 ? 'unavailable' : 'permission-denied', 'no');
       },
     };
     await clock.advance(60_000);

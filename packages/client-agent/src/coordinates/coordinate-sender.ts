@@ -51,7 +51,7 @@ export class CoordinateSender {
     } catch (thrown) {
       const error = LictorError.from(thrown);
       if (error.code === 'permission-denied') logger.warn('Coordinate update blocked by ACLs', { error: error.message });
-      else logger.error('Coordinate update error', { error: error.message });
+      else logger[error.code === 'no-leader' ? 'warn' : 'error']('Coordinate update error', { error: error.message });
     }
   }
 }

@@ -1,5 +1,12 @@
 import { isTokenNotFound } from '@lictor/mesh/internal';
-import { type AclToken, type AclTokenRequest, aclTokenRequest, LictorError, schema } from '@lictor/protocol/internal';
+import {
+  type AclToken,
+  type AclTokenRequest,
+  aclTokenRequest,
+  type LictorError,
+  schema,
+  TokenMissingError,
+} from '@lictor/protocol/internal';
 import type { ApiDeps } from '../../deps.ts';
 import { badRequest } from '../../errors.ts';
 import { jsonReply, metaHeaders, type Reply, TRUE_REPLY, valueReply } from '../../reply/reply.ts';
@@ -96,5 +103,5 @@ function readToken(request: ApiRequest): Promise<AclTokenRequest> {
 
 /** Consul answers 403 for a missing token, and 404 for all other missing objects. */
 function noSuchToken(): LictorError {
-  return new LictorError('permission-denied', 'token does not exist: ACL not found');
+  return new TokenMissingError();
 }
