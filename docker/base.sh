@@ -30,10 +30,10 @@ cp "$busybox" "$folder/bin/busybox"
 for applet in $("$busybox" --list | grep -vx busybox); do ln -s busybox "$folder/bin/$applet"; done
 ln -s /bin/env "$folder/usr/bin/env"
 
-# The linker itself, what the programs name, and what glibc loads by name to look up hosts and users.
+# The linker itself, what the programs name, what glibc loads by name to look up hosts and users, and what the build tools need.
 libraries=$(for program in "${programs[@]}"; do ldd "$program"; done | grep -oE '/[^ ]+' | sort -u)
 libc=$(dirname "$(echo "$libraries" | grep '/libc\.so')")
-for library in $libraries "$libc"/libnss_{files,dns}.so.2 "$libc"/libresolv.so.2; do
+for library in $libraries "$libc"/libnss_{files,dns}.so.2 "$libc"/lib{resolv.so.2,rt.so.1,util.so.1}; do
   mkdir -p "$folder$(dirname "$library")"
   cp -L "$library" "$folder$library"
 done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # fetch-programs.sh [FOLDER]: puts the real Nomad, Vault, Traefik and Terraform, with which the guides are tested, SeaweedFS as a store
-# that speaks S3, actionlint, and Kubernetes with etcd, CoreDNS and Helm into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
+# that speaks S3, actionlint, Docker Compose, and Kubernetes with etcd, CoreDNS and Helm into FOLDER/bin and Terraform's Consul provider into FOLDER/plugins, and prints FOLDER.
 # Without the argument it is node_modules/.cache/programs, where the tests look unless LICTOR_PROGRAMS names another folder. All come from
 # conda-forge, by micromamba.
 set -euo pipefail
@@ -9,6 +9,7 @@ set -euo pipefail
 PACKAGES=(
   actionlint=1.7.12
   coredns=1.8.4
+  docker-compose=5.5.1
   etcd=3.4.16
   kubernetes-client=1.34.3
   kubernetes-helm=4.2.0

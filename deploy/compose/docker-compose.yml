@@ -1,71 +1,109 @@
 # Three servers and two nodes with a client agent and a service each. The service caller reaches echo through their sidecars. See README.md.
-# For docker-compose 1.29 and Compose v2. LICTOR_SUBNET is the first three bytes of the network's addresses.
+# For docker-compose 1.29 and later. LICTOR_SUBNET is the first three bytes of the network's addresses.
 
-x-agent: &agent
+x-container: &container
   image: ${LICTOR_IMAGE:-lictor:dev}
+  # The service "secrets" pulls or builds the image for all others.
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   # Stopping takes a moment: a client agent leaves the cluster, and a sidecar waits for open streams.
   stop_grace_period: 20s
+  healthcheck: &patience { interval: 5s, timeout: 30s, start_period: 120s }
+  depends_on: { secrets: { condition: service_completed_successfully } }
 
-# Commands that are run in a server's container use the management token. Requests to its API do not.
+x-stateless: &stateless
+  <<: *container
+  # The image declares this path as a volume, so each container would otherwise leave an anonymous volume behind.
+  volumes: [&no-data "no-data:/lictor/data:ro"]
+  healthcheck: { disable: true }
+
+x-setup: &setup
+  <<: *stateless
+  restart: "no"
+  user: "0"
+  cap_add: [CHOWN, DAC_OVERRIDE]
+  entrypoint: [node, /compose/setup.mjs]
+  environment: &setup-environment
+    LICTOR_SUBNET: ${LICTOR_SUBNET:-10.85.0}
+    LICTOR_DATACENTER: ${LICTOR_DATACENTER:-}
+  volumes:
+    - *no-data
+    - .:/compose:ro
+    - operator:/operator
+    - apps:/volumes/apps
+    - sockets:/volumes/sockets
+    - server-1-secrets:/volumes/server-1
+    - server-2-secrets:/volumes/server-2
+    - server-3-secrets:/volumes/server-3
+    - client-1-secrets:/volumes/client-1
+    - client-2-secrets:/volumes/client-2
+    - echo-secrets:/services/echo
+    - caller-secrets:/services/caller
+
 x-server: &server
-  <<: *agent
+  <<: *container
+  command: &agent-command [agent, -config-dir=/lictor/secrets]
   environment:
-    <<: &management { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/management.token }
+    # Commands that are run in a server's container use the management token. Requests to its API do not.
+    CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/management.token
     LICTOR_LOCAL_CONFIG: 'server_rejoin_age_max = "${LICTOR_REJOIN_AGE_MAX:-168h}"'
-
-x-sidecar: &sidecar
-  <<: *agent
-  environment: { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/service.token }
 
 # The containers of a node share a network namespace, as processes of one machine do. This container owns it, so that the agent can restart.
 x-node: &node
-  image: ${LICTOR_IMAGE:-lictor:dev}
-  entrypoint: ["sleep", "infinity"]
+  <<: *stateless
+  entrypoint: [sleep, infinity]
   stop_signal: SIGKILL
-  restart: unless-stopped
-  read_only: true
-  cap_drop: [ALL]
-  healthcheck: { disable: true }
+
+x-client: &client
+  <<: *container
+  command: *agent-command
+  depends_on: { tokens: { condition: service_completed_successfully } }
+
+x-sidecar: &sidecar
+  <<: *container
+  environment: { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/service.token }
 
 x-app: &app
-  image: ${LICTOR_IMAGE:-lictor:dev}
-  restart: unless-stopped
-  read_only: true
-  cap_drop: [ALL]
-  healthcheck: { disable: true }
+  <<: *stateless
+  volumes: [*no-data, &apps "apps:/apps:ro"]
 
 services:
+  secrets:
+    <<: *setup
+    build: { context: ../.., dockerfile: docker/Dockerfile }
+    pull_policy: if_not_present
+    command: [secrets]
+    network_mode: none
+    depends_on: []
+
   server-1:
     <<: *server
     hostname: server-1
-    # The only API that is reachable from outside of its node, on the host's port 8500.
-    command: ["agent", "-config-dir=/lictor/config/server", "-config-dir=/lictor/secrets", "-client=0.0.0.0"]
-    ports: ["127.0.0.1:${LICTOR_HTTP_PORT:-8500}:8500"]
     networks: { mesh: { ipv4_address: "${LICTOR_SUBNET:-10.85.0}.11" } }
-    volumes: [&config "./config:/lictor/config:ro", &server-secrets "server-secrets:/lictor/secrets:ro", "server-1:/lictor/data"]
+    volumes: [&sockets "sockets:/sockets", "server-1-secrets:/lictor/secrets:ro", "server-1:/lictor/data"]
   server-2:
     <<: *server
     hostname: server-2
-    command: &server-command ["agent", "-config-dir=/lictor/config/server", "-config-dir=/lictor/secrets"]
     networks: { mesh: { ipv4_address: "${LICTOR_SUBNET:-10.85.0}.12" } }
-    volumes: [*config, *server-secrets, "server-2:/lictor/data"]
+    volumes: [*sockets, "server-2-secrets:/lictor/secrets:ro", "server-2:/lictor/data"]
   server-3:
     <<: *server
     hostname: server-3
-    command: *server-command
     networks: { mesh: { ipv4_address: "${LICTOR_SUBNET:-10.85.0}.13" } }
-    volumes: [*config, *server-secrets, "server-3:/lictor/data"]
+    volumes: [*sockets, "server-3-secrets:/lictor/secrets:ro", "server-3:/lictor/data"]
+
   tokens:
-    <<: *app
-    restart: "no"
-    network_mode: "service:server-1"
-    entrypoint: ["sh", "/tokens.sh"]
-    environment: { <<: *management, LICTOR_DATACENTER: "${LICTOR_DATACENTER:-dc1}" }
-    volumes: ["./tokens.sh:/tokens.sh:ro", *server-secrets]
+    <<: *setup
+    command: [tokens]
+    networks: [mesh]
+    environment:
+      <<: *setup-environment
+      # Each SERVICE_NAME variable has the options of `lictor init service` for that service.
+      SERVICE_echo: -node client-1 -port 9090
+      SERVICE_caller: -node client-2 -upstream echo:9191
     depends_on: [server-1, server-2, server-3]
 
   node-1:
@@ -73,22 +111,19 @@ services:
     hostname: client-1
     networks: { mesh: { ipv4_address: "${LICTOR_SUBNET:-10.85.0}.21" } }
   client-1:
-    <<: *agent
-    network_mode: "service:node-1"
-    command: ["agent", "-config-dir=/lictor/config/node-1", "-config-dir=/lictor/secrets"]
-    volumes: [*config, "client-1-secrets:/lictor/secrets:ro", "client-1:/lictor/data"]
-    depends_on: { tokens: { condition: service_completed_successfully } }
+    <<: *client
+    network_mode: service:node-1
+    volumes: ["client-1-secrets:/lictor/secrets:ro", "client-1:/lictor/data"]
   echo:
     <<: *app
-    network_mode: "service:node-1"
-    entrypoint: ["node", "/apps/echo.mjs"]
-    volumes: [&apps "./apps:/apps:ro"]
+    network_mode: service:node-1
+    entrypoint: [node, /apps/echo.mjs]
   echo-sidecar:
     <<: *sidecar
-    network_mode: "service:node-1"
-    command: ["connect", "proxy", "-sidecar-for=echo", "-drain-timeout=10s"]
-    volumes: ["echo-secrets:/lictor/secrets:ro"]
-    healthcheck: { test: ["CMD", "node", "/opt/lictor/healthcheck.mjs", "127.0.0.1:21000"], interval: 5s }
+    network_mode: service:node-1
+    command: [connect, proxy, -sidecar-for=echo, -drain-timeout=10s]
+    volumes: [*no-data, "echo-secrets:/lictor/secrets:ro"]
+    healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "127.0.0.1:21000"] }
     depends_on: { client-1: { condition: service_healthy } }
 
   node-2:
@@ -96,29 +131,41 @@ services:
     hostname: client-2
     networks: { mesh: { ipv4_address: "${LICTOR_SUBNET:-10.85.0}.22" } }
   client-2:
-    <<: *agent
-    network_mode: "service:node-2"
-    command: ["agent", "-config-dir=/lictor/config/node-2", "-config-dir=/lictor/secrets"]
-    volumes: [*config, "client-2-secrets:/lictor/secrets:ro", "client-2:/lictor/data"]
-    depends_on: { tokens: { condition: service_completed_successfully } }
-  caller:
-    <<: *app
-    network_mode: "service:node-2"
-    entrypoint: ["node", "/apps/caller.mjs"]
-    volumes: [*apps]
+    <<: *client
+    network_mode: service:node-2
+    volumes: ["client-2-secrets:/lictor/secrets:ro", "client-2:/lictor/data"]
   caller-sidecar:
     <<: *sidecar
-    network_mode: "service:node-2"
-    command: ["connect", "proxy", "-sidecar-for=caller", "-drain-timeout=10s"]
-    volumes: ["caller-secrets:/lictor/secrets:ro"]
-    healthcheck: { test: ["CMD", "node", "/opt/lictor/healthcheck.mjs", "127.0.0.1:9191"], interval: 5s }
-    depends_on: { client-2: { condition: service_healthy } }
+    network_mode: service:node-2
+    command: [connect, proxy, -sidecar-for=caller, -drain-timeout=10s]
+    volumes: [*no-data, "caller-secrets:/lictor/secrets:ro"]
+    healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "127.0.0.1:9191"] }
+    depends_on: { client-2: { condition: service_healthy }, echo-sidecar: { condition: service_healthy } }
+  caller:
+    <<: *app
+    network_mode: service:node-2
+    entrypoint: [node, /apps/caller.mjs]
+    # The check is a call through the mesh, so `up --wait` returns when calls flow.
+    healthcheck: { <<: *patience, test: [CMD, node, -e, "fetch('http://127.0.0.1:9191/health').then(({ ok }) => process.exit(ok ? 0 : 1))"] }
+    depends_on: { caller-sidecar: { condition: service_healthy } }
+
+  # This service starts last, so that the address which it prints follows the agents' startup logs.
+  ui:
+    <<: *app
+    entrypoint: [node, /apps/ui.mjs]
+    environment: { LICTOR_HTTP_PORT: "${LICTOR_HTTP_PORT:-8500}" }
+    ports: ["127.0.0.1:${LICTOR_HTTP_PORT:-8500}:8500"]
+    networks: [ui]
+    volumes: [*no-data, *apps, *sockets]
+    healthcheck: *patience
+    depends_on: [caller]
 
 networks:
   mesh:
     name: ${COMPOSE_PROJECT_NAME}
     ipam:
       config: [{ subnet: "${LICTOR_SUBNET:-10.85.0}.0/24" }]
+  ui:
 
 volumes:
   server-1:
@@ -126,9 +173,16 @@ volumes:
   server-3:
   client-1:
   client-2:
-  # secrets.sh fills these volumes, so that this folder contains no secrets. Client agents and sidecars mount only their own.
-  server-secrets: { external: true, name: "${COMPOSE_PROJECT_NAME}-server-secrets" }
-  client-1-secrets: { external: true, name: "${COMPOSE_PROJECT_NAME}-client-1-secrets" }
-  client-2-secrets: { external: true, name: "${COMPOSE_PROJECT_NAME}-client-2-secrets" }
-  echo-secrets: { external: true, name: "${COMPOSE_PROJECT_NAME}-echo-secrets" }
-  caller-secrets: { external: true, name: "${COMPOSE_PROJECT_NAME}-caller-secrets" }
+  no-data:
+  apps:
+  sockets:
+  # Each agent and sidecar mounts only its own secrets.
+  server-1-secrets:
+  server-2-secrets:
+  server-3-secrets:
+  client-1-secrets:
+  client-2-secrets:
+  echo-secrets:
+  caller-secrets:
+  # The directory of `lictor init`, with the key of the CA. Under this name, setup.mjs finds the tokens of a cluster from an earlier version.
+  operator: { name: "${COMPOSE_PROJECT_NAME}-server-secrets" }

@@ -32,11 +32,6 @@ export function imageBase(): string {
   return process.env['LICTOR_IMAGE_BASE'] ?? buildBase();
 }
 
-/** Returns `docker-compose` if it is installed, else `docker compose`. */
-export function composeCommand(): readonly [string, ...string[]] {
-  return spawnSync('docker-compose', ['version']).status === 0 ? ['docker-compose'] : ['docker', 'compose'];
-}
-
 /** Runs a command and returns its standard output. @throws Error with all output when it fails */
 export function must(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): string {
   const options = { encoding: 'utf8', env: { ...process.env, ...env }, maxBuffer: MAX_OUTPUT_BYTES } as const;
@@ -49,8 +44,6 @@ function engineProblem(): string | undefined {
   if (process.platform !== 'linux') return 'the image is made of this machine’s Node, which must be one for Linux';
   const { status, stderr, error } = spawnSync('docker', ['info', '--format', '{{.ServerVersion}}'], { encoding: 'utf8' });
   if (status !== 0) return `no container engine: ${error?.message ?? stderr.trim()}`;
-  const [compose, ...words] = composeCommand();
-  if (spawnSync(compose, [...words, 'version']).status !== 0) return 'neither docker-compose nor docker compose is installed';
   return undefined;
 }
 

@@ -1,12 +1,1 @@
-server = false
-
-service {
-  name = "caller"
-  connect {
-    sidecar_service {
-      proxy {
-        upstreams = [{ destination_name = "echo", local_bind_port = 9191 }]
-      }
-    }
-  }
-}
+# Settings and checks for client-2 go here.
