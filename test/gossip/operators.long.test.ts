@@ -242,10 +242,11 @@ describe('the gossip pool', () => {
     });
 
     it('that failed is marked as left by force-leave, and removed with -prune', async () => {
-      await lateAgent.kill();
       // The server that prunes must have seen the first leave, or its own gets no later Lamport time and the others ignore it.
       const seenBy = async (): Promise<(string | undefined)[]> =>
         Promise.all([client(0), server(0), server(2)].map(async (agent) => (await statuses(agent))['s6']));
+      await until(async () => (await seenBy()).every((status) => status === 'alive'), 'its return is known');
+      await lateAgent.kill();
       await until(async () => (await seenBy()).every((status) => status === 'failed'), 'it has failed');
       expect(await client(0).lictor('force-leave', 's6')).toEqual(DONE);
       await until(async () => (await seenBy()).every((status) => status === 'left'), 'it has left');

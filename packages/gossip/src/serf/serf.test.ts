@@ -109,6 +109,16 @@ describe('force-leave', () => {
     expect(cluster.statuses('n6')).toEqual([undefined]);
   });
 
+  it("reaches all members when its sender has missed the member's last join", () => {
+    const cluster = new SerfCluster({ seed: 6, nodes: 6 }).formed();
+    cluster.sim.network.partition(1, [cluster.sim.node('n1').address]);
+    cluster.do('n6', (core, nowMs) => core.announceJoin(nowMs)).pass(1500);
+    cluster.sim.kill('n6');
+    cluster.sim.network.heal();
+    cluster.do('n1', (core, nowMs) => core.forceLeave('n6', false, nowMs)).pass(120_000);
+    expect(cluster.statuses('n6')).toEqual(['left']);
+  });
+
   it('with prune removes a member whose failure is detected only later', () => {
     const cluster = new SerfCluster({ seed: 16, nodes: 6 }).formed();
     cluster.sim.kill('n6');

@@ -20,6 +20,12 @@ import { Queries, type SerfQuery } from './queries.ts';
 import { UserEvents } from './user-events.ts';
 import { Vivaldi } from './vivaldi.ts';
 
+/**
+ * A forced leave is dated this many Lamport ticks ahead. Its sender may have missed the member's last joins, and those who have heard them
+ * would otherwise ignore the leave for good.
+ */
+const FORCE_LEAVE_LEAD = 16;
+
 /** The prefix of queries that this package sends itself. Applications must not use it. */
 export const INTERNAL_QUERY_PREFIX = '_lictor_';
 
@@ -177,6 +183,7 @@ export class Serf {
 
   /** Marks a failed member as left, or removes it with `prune`. A living member contradicts this and stays. */
   forceLeave(name: string, prune: boolean, nowMs: number): void {
+    this.#clock.witness(this.#clock.time + FORCE_LEAVE_LEAD);
     this.#run(nowMs, () => this.#handleIntent({ type: 'leave-intent', time: this.#clock.tick(), node: name, prune }));
   }
 
