@@ -103,8 +103,18 @@ describe.skipIf(missingPrograms('python3').length > 0)('a long-running command',
 
   it('closes a debugger that a signal has opened while Node was starting', async () => {
     const early = "import { url } from 'node:inspector'; process.kill(process.pid, 'SIGUSR1'); while (url() === undefined);";
-    const { debuggerPort } = await start([LICTOR], 'connect proxy', preloading(early));
-    await expect(once(connect(debuggerPort, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
+    // Node sometimes opens the debugger a second time for the same signal. This code always does.
+    const again = `import inspector from 'node:inspector'; const { close } = inspector;
+      inspector.close = () => { close(); inspector.close = close; queueMicrotask(() => inspector.open()); };`;
+    const { command, debuggerPort } = await start([LICTOR], 'connect proxy', preloading(early + again));
+    const dial = (): Promise<string> => {
+      const socket = connect(debuggerPort, '127.0.0.1');
+      return once(socket, 'connect')
+        .then(String, String)
+        .finally(() => socket.destroy());
+    };
+    await expect.poll(dial).toContain('ECONNREFUSED');
+    expect(command.running).toBe(true);
   });
 
   it.each(['agent', 'dataplane'])('%s ignores the SIGUSR2 that restarts proxies', async (name) => {

@@ -6,6 +6,7 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2', 
 const SIGNALS_UNTIL_EXIT = 3;
 /** Repeated signals within this time count once: under npm, Ctrl-C arrives from the terminal and from npm. */
 const REPEAT_MS = 200;
+const DEBUGGER_CHECKS_MS = [100, 1_000, 5_000];
 const DEBUGGER_FLAG = /--inspect(?:-brk|-wait)?(?![\w-])/;
 
 /** Replaces the defaults of Node that no command wants. */
@@ -52,7 +53,13 @@ export function ignoresHangup(env: Io['env'] = process.env): boolean {
 function closeUnwantedDebugger(): void {
   if (!process.features.inspector || DEBUGGER_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '))) return;
   const inspector = process.getBuiltinModule('node:inspector');
-  if (inspector.url() !== undefined) inspector.close();
+  const close = (): void => {
+    if (inspector.url() !== undefined) inspector.close();
+  };
+  close();
+  // Node acts on one signal up to three times, from its event loop and from another thread, so the debugger can open again.
+  setImmediate(close);
+  for (const delayMs of DEBUGGER_CHECKS_MS) setTimeout(close, delayMs).unref();
 }
 
 function withoutRepeats(listener: (signal: NodeJS.Signals) => void): (signal: NodeJS.Signals) => void {
