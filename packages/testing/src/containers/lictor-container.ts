@@ -55,7 +55,7 @@ export class LictorContainer extends GenericContainer {
   override async start(): Promise<StartedLictorContainer> {
     // No registry has the default image, so testcontainers must not try to pull it.
     if (this.imageName.string === DEFAULT_IMAGE && !(await (await getContainerRuntimeClient()).image.exists(this.imageName))) {
-      throw new Error(`the image ${DEFAULT_IMAGE} does not exist: run docker/build.sh in a clone of Lictor, or set LICTOR_IMAGE`);
+      throw new Error(`the image ${DEFAULT_IMAGE} does not exist: run "docker compose build" in a clone of Lictor, or set LICTOR_IMAGE`);
     }
     this.withCommand(['agent', '-client=0.0.0.0', ...this.#flags]);
     return new StartedLictorContainer(await super.start(), HTTP_PORT, this.#token);

@@ -1,7 +1,11 @@
-import { joinHostPort } from '@lictor/base';
+import { joinHostPort, messageOf } from '@lictor/base';
 import { createClient, type ClientConfig, type LictorClient } from '@lictor/sdk';
 import type { StartedTestContainer } from 'testcontainers';
+import { poll } from '../readiness.ts';
 import { AbstractStartedContainer, getContainerRuntimeClient } from './testcontainers.ts';
+
+const PAUSE_RETRY_MS = 200;
+const PAUSE_TIMEOUT_MS = 60_000;
 
 /** A running agent, which can be killed, paused and started again. */
 export class StartedLictorContainer extends AbstractStartedContainer {
@@ -45,7 +49,14 @@ export class StartedLictorContainer extends AbstractStartedContainer {
 
   /** Pauses all processes in the container. Connections stay open. */
   async pause(): Promise<void> {
-    await (await this.#container()).pause();
+    const container = await this.#container();
+    const attempt = () =>
+      container.pause().then(
+        () => true,
+        // With cgroup v1, the engine gives up when a busy machine does not stop the processes soon enough.
+        (error: unknown) => (messageOf(error).includes('unable to freeze') ? false : Promise.reject(error)),
+      );
+    await poll(attempt, PAUSE_RETRY_MS, performance.now() + PAUSE_TIMEOUT_MS, 'the container engine is unable to freeze the container');
   }
 
   async resume(): Promise<void> {
