@@ -9,5 +9,6 @@ cli=$root/packages/cli
 node "$root/scripts/prepare.mjs" >&2
 
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$cli/package.json")
-tar -C "$root" -cf - LICENSE docker packages/cli/{bin,package.json,dist/bundle} |
+# Docker rejects the extended attributes that the tar of macOS would add.
+COPYFILE_DISABLE=1 tar --no-xattrs --format=ustar -C "$root" -cf - LICENSE docker packages/cli/{bin,package.json,dist/bundle} |
   docker build --file docker/Dockerfile --build-arg "VERSION=$version" --build-arg "BASE=${BASE:-}" --tag "$tag" -

@@ -1,5 +1,6 @@
 // The image's health check: healthy while the agent answers and knows a leader. Reads the CLI's environment (CONSUL_HTTP_ADDR,
 // CONSUL_HTTP_TOKEN, CONSUL_CACERT). `healthcheck.mjs HOST:PORT` only asks whether something listens there: for sidecars.
+// `healthcheck.mjs http://HOST:PORT/PATH` requires the status 200, for example from the /ready of a sidecar with -admin-addr.
 // `healthcheck.mjs --voter` also requires that the server at LICTOR_RAFT_ADDRESS (IP:PORT) has a vote, so that a rollout keeps the quorum.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -13,6 +14,7 @@ const TIMEOUT_MS = 3_000;
 const [, , argument] = process.argv;
 const timer = setTimeout(() => finish(`no answer in ${TIMEOUT_MS} ms`), TIMEOUT_MS);
 if (argument === undefined || argument === '--voter') findProblem(process.env).then(finish, (error) => finish(error.message));
+else if (argument.startsWith('http://')) expectOk(argument);
 else dial(argument);
 
 async function findProblem(env) {
@@ -50,6 +52,12 @@ function request(path, env) {
   const url = new URL(path, `${isTls ? 'https' : 'http'}://${address.replace(/^\w+:\/\//, '')}`);
   if (!isTls) return get(url, { headers });
   return getTls(url, { headers, ...(env.CONSUL_CACERT && { ca: readFileSync(env.CONSUL_CACERT) }) });
+}
+
+function expectOk(url) {
+  get(url, ({ statusCode }) => finish(statusCode === 200 ? undefined : `status ${statusCode}`)).on('error', (error) =>
+    finish(error.message),
+  );
 }
 
 function dial(address) {

@@ -11,7 +11,7 @@ x-container: &container
   security_opt: ["no-new-privileges:true"]
   # Stopping takes a moment: a client agent leaves the cluster, and a sidecar waits for open streams.
   stop_grace_period: 20s
-  healthcheck: &patience { interval: 5s, timeout: 30s, start_period: 120s }
+  healthcheck: &patience { interval: 5s, timeout: 30s, retries: 12, start_period: 120s }
   depends_on: { secrets: { condition: service_completed_successfully } }
 
 x-stateless: &stateless
@@ -65,6 +65,7 @@ x-client: &client
 x-sidecar: &sidecar
   <<: *container
   environment: { CONSUL_HTTP_TOKEN_FILE: /lictor/secrets/service.token }
+  healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "http://127.0.0.1:19000/ready"] }
 
 x-app: &app
   <<: *stateless
@@ -121,9 +122,8 @@ services:
   echo-sidecar:
     <<: *sidecar
     network_mode: service:node-1
-    command: [connect, proxy, -sidecar-for=echo, -drain-timeout=10s]
+    command: [connect, proxy, -sidecar-for=echo, "-admin-addr=127.0.0.1:19000", -drain-timeout=10s]
     volumes: [*no-data, "echo-secrets:/lictor/secrets:ro"]
-    healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "127.0.0.1:21000"] }
     depends_on: { client-1: { condition: service_healthy } }
 
   node-2:
@@ -137,16 +137,15 @@ services:
   caller-sidecar:
     <<: *sidecar
     network_mode: service:node-2
-    command: [connect, proxy, -sidecar-for=caller, -drain-timeout=10s]
+    command: [connect, proxy, -sidecar-for=caller, "-admin-addr=127.0.0.1:19000", -drain-timeout=10s]
     volumes: [*no-data, "caller-secrets:/lictor/secrets:ro"]
-    healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "127.0.0.1:9191"] }
     depends_on: { client-2: { condition: service_healthy }, echo-sidecar: { condition: service_healthy } }
   caller:
     <<: *app
     network_mode: service:node-2
     entrypoint: [node, /apps/caller.mjs]
     # The check is a call through the mesh, so `up --wait` returns when calls flow.
-    healthcheck: { <<: *patience, test: [CMD, node, -e, "fetch('http://127.0.0.1:9191/health').then(({ ok }) => process.exit(ok ? 0 : 1))"] }
+    healthcheck: { <<: *patience, test: [CMD, node, /opt/lictor/healthcheck.mjs, "http://127.0.0.1:9191/health"] }
     depends_on: { caller-sidecar: { condition: service_healthy } }
 
   # This service starts last, so that the address which it prints follows the agents' startup logs.
@@ -180,9 +179,9 @@ volumes:
   server-1-secrets:
   server-2-secrets:
   server-3-secrets:
-  client-1-secrets:
-  client-2-secrets:
-  echo-secrets:
-  caller-secrets:
+  client-1-secrets: { name: "${COMPOSE_PROJECT_NAME}-client-1-secrets" }
+  client-2-secrets: { name: "${COMPOSE_PROJECT_NAME}-client-2-secrets" }
+  echo-secrets: { name: "${COMPOSE_PROJECT_NAME}-echo-secrets" }
+  caller-secrets: { name: "${COMPOSE_PROJECT_NAME}-caller-secrets" }
   # The directory of `lictor init`, with the key of the CA. Under this name, setup.mjs finds the tokens of a cluster from an earlier version.
   operator: { name: "${COMPOSE_PROJECT_NAME}-server-secrets" }

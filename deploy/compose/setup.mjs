@@ -16,12 +16,18 @@ const NODES = [
 ];
 
 const [, , step] = process.argv;
+const hasRunBefore = globSync('/volumes/*/service-*.hcl').length > 0;
 if (step === 'tokens') {
   defineServices();
   init('tokens');
   installServiceTokens();
 } else {
   const isNew = !existsSync(`${CLUSTER}/operator`);
+  if (isNew && existsSync('/volumes/server-1/management.token')) {
+    fail(
+      'The servers have secrets, but the volume with their CA is empty. Restore it, or delete the cluster: docker compose down --volumes',
+    );
+  }
   moveToSubnet();
   init('', '-offline', `-datacenter=${LICTOR_DATACENTER}`, ...NODES.map(({ role, name, address }) => `-${role}=${name}=${address}`));
   adoptEarlierSecrets();
@@ -30,13 +36,20 @@ if (step === 'tokens') {
   install('/volumes/apps', readFiles('/compose/apps', '*.*'));
   chownSync('/volumes/sockets', IMAGE_USER, IMAGE_USER);
 }
-for (const node of NODES) install(`/volumes/${node.name}`, filesOf(node));
+for (const node of NODES) installAgent(`/volumes/${node.name}`, filesOf(node));
 
-/** Standard output is dropped, because it lists the steps for machines with ssh and systemd. */
 function init(subcommand, ...args) {
-  const words = ['init', subcommand, `-dir=${CLUSTER}`, ...args].filter(Boolean);
+  lictor(...['init', subcommand, `-dir=${CLUSTER}`, ...args].filter(Boolean));
+}
+
+/** Standard output is dropped, because `init` lists the steps for machines with ssh and systemd. */
+function lictor(...words) {
   if (spawnSync('lictor', words, { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0) return;
-  process.stderr.write(`lictor ${words.join(' ')} failed. If the image is older than the clone, run: docker compose up --build\n`);
+  fail(`lictor ${words.join(' ')} failed. If the image is older than the clone, run: docker compose up --build`);
+}
+
+function fail(message) {
+  process.stderr.write(`${message}\n`);
   process.exit(1);
 }
 
@@ -70,12 +83,14 @@ function defineServices() {
   for (const [variable, flags] of Object.entries(process.env)) {
     if (variable.startsWith('SERVICE_')) init('service', '-offline', ...flags.split(/\s+/), variable.slice('SERVICE_'.length));
   }
+  for (const file of globSync(`${CLUSTER}/*/services/*.token`)) if (!existsSync(file.replace(/token$/, 'hcl'))) rmSync(file);
 }
 
 function installServiceTokens() {
   for (const file of globSync(`${CLUSTER}/*/services/*.hcl`)) {
     const volume = `/services/${basename(file, '.hcl')}`;
     if (existsSync(volume)) install(volume, { 'service.token': readFileSync(file.replace(/hcl$/, 'token'), 'utf8') });
+    else process.stderr.write(`Warning: no volume is mounted at ${volume}, so no sidecar gets the token of that service.\n`);
   }
 }
 
@@ -83,7 +98,8 @@ function installServiceTokens() {
 function filesOf({ role, name, config }) {
   const folder = join(CLUSTER, name);
   const files = {
-    ...readFiles(folder, '{*.pem,gossip.key,agent.token,dns.token,services/*.token}'),
+    ...readFiles(folder, '{*.pem,gossip.key,agent.token,dns.token}'),
+    ...readFiles(step === 'tokens' ? folder : `/volumes/${name}`, 'services/*.token'),
     ...readFiles(folder, 'agent.hcl', '', withImagePaths),
     // Only the step that has created their tokens changes the services.
     ...(step === 'tokens'
@@ -106,6 +122,16 @@ function withImagePaths(text) {
 
 function readFiles(cwd, pattern, prefix = '', edit = String) {
   return Object.fromEntries(globSync(pattern, { cwd }).map((file) => [prefix + file, edit(readFileSync(join(cwd, file), 'utf8'))]));
+}
+
+/** Changed settings are validated first, because an invalid file would keep the agent from starting again. */
+function installAgent(volume, files) {
+  const isChanged = ([file, text]) => file.startsWith('extra-') && readFiles(volume, file)[file] !== text;
+  if (hasRunBefore && Object.entries(files).some(isChanged)) {
+    install('/dev/shm/config', files);
+    lictor('validate', '-quiet', '/dev/shm/config');
+  }
+  install(volume, files);
 }
 
 /** Makes a volume hold exactly these files. */

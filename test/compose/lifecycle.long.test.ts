@@ -48,7 +48,9 @@ describe.runIf(IS_DEEP && prepareImage(IMAGE) === undefined)('the compose cluste
     await engine.start();
     const withoutImage = `cd "$1/test"; DOCKER_HOST=$2 LICTOR_IMAGE= "$3" --conditions=lictor-source \\
       -e 'import("@lictor/testing/containers").then(({ LictorContainer }) => new LictorContainer().start())'`;
-    await expect(project.sh(withoutImage, ROOT, engine.host, process.execPath)).rejects.toThrow('does not exist: run docker/build.sh');
+    await expect(project.sh(withoutImage, ROOT, engine.host, process.execPath)).rejects.toThrow(
+      'does not exist: run "docker compose build"',
+    );
     await project.sh('docker save "$1" | docker -H "$2" load', IMAGE, engine.host);
     project.env['DOCKER_HOST'] = engine.host;
     await project.copySources('compose.yaml', 'deploy/compose');
@@ -65,8 +67,19 @@ describe.runIf(IS_DEEP && prepareImage(IMAGE) === undefined)('the compose cluste
     await project.compose('up', '--wait');
     expect(await readSecret(project, 'ca.pem')).not.toBe(ca);
     expect(await project.sh('docker compose exec server-1 lictor kv get color')).toBe('blue\n');
+    await expect(project.sh('echo "bogus = 1" >deploy/compose/config/typo.hcl; docker compose run --rm secrets')).rejects.toThrow(
+      /typo\.hcl:1/,
+    );
+    await project.sh('echo "log_level = \\"warn\\"" >deploy/compose/config/typo.hcl; docker compose run --rm secrets');
     const keyring = await until(() => project.sh('docker compose exec server-1 lictor keyring -list'), 'the keys are listed', PATIENT);
     expect(keyring).toContain(await readSecret(project, 'gossip.key'));
+
+    await project.sh(`id=$(docker compose exec echo-sidecar lictor acl token read -self | awk '/AccessorID/ { print $2 }')
+      docker compose exec server-1 lictor acl token delete -accessor-id "$id"
+      docker compose run --rm tokens && docker compose restart echo-sidecar`);
+    await project.callerSays(/echo: hello/);
+    await project.sh('docker compose run --rm --entrypoint rm secrets -r /operator/cluster');
+    await expect(project.compose('run', '--rm', 'secrets')).rejects.toThrow('the volume with their CA is empty');
   });
 
   it.runIf(hasHistory())(`of ${RELEASE} keeps its data and tokens in an upgrade with the system's docker-compose`, async () => {

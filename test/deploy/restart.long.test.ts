@@ -110,7 +110,7 @@ describe('servers with the settings of deploy/kubernetes', { timeout: 240_000 },
     await Promise.all(voters.map(stop));
     for (const server of voters) {
       writeFileSync(join(server.dataDir, 'server_metadata.json'), JSON.stringify({ last_seen_unix: Date.now() / 1000 - 30 * 86_400 }));
-      const [, flag = '', variable = '', value = ''] = await start(server).waitFor(/with (-\S+) added.* (\w+)=(\w+) docker-compose up -d/);
+      const [, flag = '', variable = '', value = ''] = await start(server).waitFor(/with (-\S+) added.* (\w+)=(\w+) docker compose up -d/);
       await stop(server);
       start(server, kind === 'compose' ? `-hcl=${localConfigOf(variable, value)}` : flag);
     }

@@ -116,6 +116,10 @@ class RunningCluster {
     while (outcome.code === EXIT_WAITING) {
       expect(commandsIn(outcome.stdout).at(-1)).toBe(`lictor init rotate ${args}`);
       expect((await attempt(`lictor init rotate -wait=0s ${args}`)).code).not.toBe(0);
+      // A client that restarts with its new files must not be able to learn a removed CA from a server.
+      for (const ca of this.read('machines/1/etc/lictor.d/ca.pem').split(/\n(?=-----BEGIN)/)) {
+        expect(this.read('lictor-cluster/c1/ca.pem')).toContain(ca);
+      }
       await this.#follow(outcome.stdout);
       outcome = await attempt(`lictor init rotate -wait=1m ${args}`);
       expect(outcome.stdout).not.toContain('under way.\nThe rotation is waiting');

@@ -41,7 +41,7 @@ export class RequestLog {
       return;
     }
     // Setup tools read a token to find out whether they have to create it.
-    const level = error instanceof TokenMissingError ? 'warn' : 'error';
+    const level = error.message === TokenMissingError.MESSAGE ? 'warn' : 'error';
     this.#logger[level]('Request error', { ...describe(request), error: error.message });
   }
 }

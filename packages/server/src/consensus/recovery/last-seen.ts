@@ -41,7 +41,7 @@ export class LastSeen {
       `refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (${age}) - consider wiping your data dir, ` +
         'but only if the other servers have kept running. If all servers were off, keep the data: ' +
         `start each once with -server-rejoin-age-max=${ANY_AGE} added to its command, ` +
-        `or in deploy/compose run: LICTOR_REJOIN_AGE_MAX=${ANY_AGE} docker-compose up -d`,
+        `or start the compose cluster with: LICTOR_REJOIN_AGE_MAX=${ANY_AGE} docker compose up -d`,
     );
   }
 
