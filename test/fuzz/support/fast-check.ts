@@ -25,11 +25,11 @@ function assert<Ts>(property: fc.IProperty<Ts>, parameters?: fc.Parameters<Ts>):
 function assert<Ts>(property: fc.IRawProperty<Ts>, parameters: fc.Parameters<Ts> = {}): Promise<void> | void {
   const { testPath = '', currentTestName = '' } = expect.getState();
   const startedMs = performance.now();
-  const found = fc.check(property, {
+  const found = fc.check(SECONDS === undefined ? property : endingAt(startedMs + Number(SECONDS) * 1000, property), {
     ...parameters,
     numRuns: (parameters.numRuns ?? USUAL_RUNS) * COUNT,
     ...(PATH === undefined ? {} : { path: PATH }),
-    ...(SECONDS === undefined ? {} : { seed: TEST_SEED, interruptAfterTimeLimit: Number(SECONDS) * 1000, markInterruptAsFailure: false }),
+    ...(SECONDS === undefined ? {} : { seed: TEST_SEED, markInterruptAsFailure: false }),
   });
   const judge = (details: fc.RunDetails<Ts>): void => {
     const file = relative(ROOT, testPath);
@@ -40,6 +40,18 @@ function assert<Ts>(property: fc.IRawProperty<Ts>, parameters: fc.Parameters<Ts>
     throw new Error(`${fc.defaultReportMessage(details) ?? 'failed'}\n\nReplay: ${replay}`, { cause: details.errorInstance });
   };
   return found instanceof Promise ? found.then(judge) : judge(found);
+}
+
+/** Stops between two examples. fast-check's own time limit abandons a running example, which then changes the state of the next test. */
+function endingAt<Ts>(deadlineMs: number, property: fc.IRawProperty<Ts>): fc.IRawProperty<Ts> {
+  return {
+    isAsync: () => property.isAsync(),
+    generate: (random, runId) => property.generate(random, runId),
+    shrink: (value) => property.shrink(value),
+    runBeforeEach: () => property.runBeforeEach(),
+    runAfterEach: () => property.runAfterEach(),
+    run: (value) => (performance.now() < deadlineMs ? property.run(value) : new fc.PreconditionFailure(true)),
+  };
 }
 
 function report(row: object): void {
