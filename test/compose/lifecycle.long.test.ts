@@ -58,7 +58,8 @@ describe.runIf(IS_DEEP && prepareImage(IMAGE) === undefined)('the compose cluste
     const [running, ca] = [await project.compose('ps', '--services'), await readSecret(project, 'ca.pem')];
 
     await engine.stop();
-    await engine.start();
+    // An older engine may start a container before the owner of its network, and does not try again (moby/moby#50326).
+    if (/cannot join network/.test(await engine.start())) await project.compose('up', '--wait');
     expect(await project.compose('ps', '--services')).toBe(running);
     await project.callerSays(/echo: hello/);
 
@@ -124,6 +125,7 @@ function createEngine() {
   const start = async () => {
     daemon = new TestProcess('unshare', ['--net', '--mount', 'sh', '-ec', script]);
     await daemon.waitFor(/API listen on/, 0, PATIENT.timeoutMs);
+    return daemon.output;
   };
   const stop = () => daemon?.stop('SIGTERM');
   onTestFinished(async () => {
