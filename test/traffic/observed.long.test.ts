@@ -89,15 +89,21 @@ describe.each(PROXIES)('the traffic of %s sidecars, with ACLs and three servers'
     await closed(dial());
 
     await intend('db', { Action: 'deny' }, { Audit: true });
-    const isGreeted = (socket = dial()) =>
-      new Promise((resolve) =>
-        socket
-          .once('data', () => resolve(true))
-          .once('data', () => socket.end())
-          .once('close', () => resolve(false)),
-      );
-    await expect.poll(() => isGreeted()).toBe(true);
-    await expect.poll(() => edgeTo('db')).toMatchObject({ Allowed: 1, Audited: 1, LastOutcome: 'audited' });
+    const replyTo = async (sent: string): Promise<string> => {
+      const socket = dial();
+      let received = '';
+      socket.write(sent);
+      socket.on('data', (chunk) => {
+        received += String(chunk);
+        if (received === `hello${sent}`) socket.end();
+      });
+      await closed(socket);
+      return received;
+    };
+    // Envoy updates its handshakes and its RBAC filter separately, and only an echo shows that both admit the caller.
+    await expect.poll(() => replyTo('!')).toBe('hello!');
+    expect(await replyTo('')).toBe('hello');
+    await expect.poll(() => edgeTo('db')).toMatchObject({ Allowed: 1, Audited: 2, LastOutcome: 'audited' });
     expect((await edgeTo('db'))?.Denied).toBeGreaterThan(1);
   });
 

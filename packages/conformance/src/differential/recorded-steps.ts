@@ -20,7 +20,11 @@ const UNORDERED = /^\/v1\/(agent\/health|catalog\/services|session\/(list|node))
 /** Returns the requests that were recorded with Consul 1.21, without those that 1.8.7 does not support. */
 export function recordedSteps(exclusions: readonly Exclusion[]): Step[] {
   const patterns = exclusions.map(({ request }) => new RegExp(request));
-  return readRecorded(RECORDED_HTTP).flatMap((row) => {
+  // Each agent publishes its own coordinate at a random time after 15 s, which would change these answers in a slow run.
+  const { first = [], later = [] } = Object.groupBy(readRecorded(RECORDED_HTTP), ({ group, request }) =>
+    group === 'coordinate' && request.method === 'GET' ? 'first' : 'later',
+  );
+  return [...first, ...later].flatMap((row) => {
     const { method, path, headers, body } = row.request;
     if (patterns.some((pattern) => pattern.test(`${method} ${path} ${JSON.stringify({ headers, body })}`))) return [];
     return { ...row.request, group: row.group, unordered: UNORDERED.test(path), recorded: row, settled: SETTLED.has(row.group) };
