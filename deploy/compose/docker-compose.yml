@@ -105,7 +105,7 @@ services:
       # Each SERVICE_NAME variable has the options of `lictor init service` for that service.
       SERVICE_echo: -node client-1 -port 9090
       SERVICE_caller: -node client-2 -upstream echo:9191
-    depends_on: [server-1, server-2, server-3]
+    depends_on: { server-1: &healthy { condition: service_healthy }, server-2: *healthy, server-3: *healthy }
 
   node-1:
     <<: *node

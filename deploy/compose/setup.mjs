@@ -109,7 +109,11 @@ function filesOf({ role, name, config }) {
     ...readFiles(`/compose/config/${config}`, '*.{hcl,json}', 'extra-role-'),
   };
   if (role === 'client') return files;
-  const settings = { addresses: { http: `127.0.0.1 unix:///sockets/${name}` } };
+  const settings = {
+    // The management token must also work when only the servers are started.
+    acl: { tokens: { initial_management: { file: 'management.token' } } },
+    addresses: { http: `127.0.0.1 unix:///sockets/${name}` },
+  };
   return { ...readFiles(`${CLUSTER}/operator`, 'management.token'), ...files, 'compose.json': JSON.stringify(settings) };
 }
 

@@ -13,7 +13,7 @@ const [START = '', OVERRIDE = '', ADD_SERVICE = ''] = GUIDE.match(/(?<=^```(?:sh
 const SERVER_TIMING = 'performance { raft_multiplier = 4 }';
 const TIMING = 'performance { rpc_hold_timeout = "30s" }\ngossip_lan { probe_interval = "5s" probe_timeout = "4s" }';
 /** An agent that is starved of CPU time is right to log these as errors. */
-const STALL = /leader|cancelled|deadline|timed? ?out|reconcile/i;
+const STALL = /leader|cancelled|deadline|timed? ?out|reconcile|bootstrap no longer allowed/i;
 const skipped = prepareImage() !== undefined;
 
 describe.skipIf(skipped)('the mesh of deploy/compose', () => {

@@ -124,11 +124,14 @@ async function knowsOwnToken({ client, signal }: Session): Promise<boolean> {
   }
 }
 
-async function bootstrap({ folder, client, signal }: Session): Promise<void> {
+async function bootstrap(session: Session): Promise<void> {
+  const { folder, client, signal } = session;
   try {
     await client.acl.bootstrap(folder.readToken(MANAGEMENT_GRANT), { signal });
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 403) throw error;
+    // A new leader may just have created the same token from `initial_management`.
+    if (await knowsOwnToken(session)) return;
     const file = folder.pathOf(OPERATOR, MANAGEMENT_GRANT.file);
     throw new CommandFailure(`the cluster has another management token. Put its secret into ${file}. ${error.message}`);
   }
