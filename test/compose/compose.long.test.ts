@@ -21,7 +21,6 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
   let management: string;
   const exec = (...args: readonly string[]) => project.compose('exec', '-T', ...args);
   const fail = (...args: readonly string[]) => project.sh('deploy/compose/fail.sh "$@"', ...args);
-  const secretOf = async (service: string, file: string) => (await exec(service, 'cat', `/lictor/secrets/${file}`)).trim();
   const lictor = (service: string, ...args: readonly string[]) => exec('-e', `CONSUL_HTTP_TOKEN=${management}`, service, 'lictor', ...args);
   const writeInside = (service: string, file: string, content: object) =>
     exec(service, 'sh', '-c', 'printf %s "$1" >"/dev/shm/$0"', file, JSON.stringify(content));
@@ -58,6 +57,8 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     const printed = await until(() => project.sh(others.join('\n')), 'the commands of the guide succeed', PATIENT);
     expect(printed).toMatch(/(?:.* alive .*\n){5}/);
     expect(printed).toContain('the settings of 5 agents pass');
+    expect(await lictor('client-2', 'members')).toMatch(/(?:.* alive .*\n){5}/);
+    expect(await lictor('server-1', 'info')).toContain('encrypted = true');
     expect(await project.sh('docker inspect -f "{{.Mounts}}" $(docker compose ps -aq)')).not.toMatch(/volume [\da-f]{64}/);
   });
 
@@ -77,11 +78,14 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
 
   it('adds the service of the override file in the guide, and keeps its secrets', async () => {
     const override = join(project.folder, 'compose.override.yaml');
-    const key = await secretOf('client-1', 'gossip.key');
+    const key = await project.secretOf('client-1', 'gossip.key');
     writeFileSync(override, OVERRIDE);
     expect(await project.sh(ADD_SERVICE)).toMatch(/hello$/);
     expect(await exec('web-sidecar', 'lictor', 'acl', 'token', 'read', '-self')).toContain('Service web on client-2');
-    expect([await secretOf('server-1', 'management.token'), await secretOf('client-1', 'gossip.key')]).toEqual([management, key]);
+    expect([await project.secretOf('server-1', 'management.token'), await project.secretOf('client-1', 'gossip.key')]).toEqual([
+      management,
+      key,
+    ]);
     await project.sh('docker compose kill web web-sidecar; docker compose rm -fv web web-sidecar');
     writeFileSync(override, OVERRIDE.replace(/.*SERVICE_web.*\n/, ''));
     await project.compose('run', '--rm', '--no-deps', 'tokens');
@@ -117,12 +121,20 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
   });
 
   it.runIf(IS_DEEP)('has leaves of the new root on every node after a CA rotation, and serves every call meanwhile', async () => {
-    const { issuer } = await leafOn('node-1');
+    const activeRootOn = async (node: string): Promise<string> => {
+      const { ActiveRootID, Roots } = JSON.parse(await askAgent(node, 'connect/ca/roots'));
+      return Roots.find(({ ID }: { ID: string }) => ID === ActiveRootID).RootCert;
+    };
+    const oldRoot = await activeRootOn('node-1');
+    const hasNewLeaf = async (node: string): Promise<boolean> => {
+      const active = await activeRootOn(node);
+      return active !== oldRoot && (await leafOn(node)).verify(new X509Certificate(active).publicKey);
+    };
     await writeInside('server-1', 'ca.json', { Provider: 'consul', Config: { PrivateKeyType: 'ec', PrivateKeyBits: 384 } });
     const calls = await callsDuring(async () => {
       await until(() => lictor('server-1', 'connect', 'ca', 'set-config', '-config-file=/dev/shm/ca.json'), 'the CA changes', PATIENT);
       for (const node of ['node-1', 'node-2']) {
-        await until(async () => (await leafOn(node)).issuer !== issuer, `a leaf of the new root on ${node}`, PATIENT);
+        await until(() => hasNewLeaf(node), `a leaf of the new root on ${node}`, PATIENT);
       }
     });
     expect(calls).not.toContain('no answer');
@@ -140,7 +152,7 @@ describe.skipIf(skipped)('the mesh of deploy/compose', () => {
     await exec('-d', 'caller', 'node', '/apps/echo.mjs');
     await writeInside('client-2', 'echo.json', { service: { name: 'echo', port: 9090, connect: { sidecar_service: {} } } });
     await lictor('client-2', 'services', 'register', '/dev/shm/echo.json');
-    const token = await secretOf('echo-sidecar', 'service.token');
+    const token = await project.secretOf('echo-sidecar', 'service.token');
     await exec('-d', 'caller-sidecar', 'lictor', 'connect', 'proxy', '-sidecar-for=echo', `-token=${token}`);
     await fail('kill', 'echo-sidecar');
     await until(async () => (await askAgent('node-1', 'checks')).includes('critical'), 'the old instance fails its check', PATIENT);

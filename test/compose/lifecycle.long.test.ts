@@ -55,7 +55,7 @@ describe.runIf(IS_DEEP && prepareImage(IMAGE) === undefined)('the compose cluste
     project.env['DOCKER_HOST'] = engine.host;
     await project.copySources('compose.yaml', 'deploy/compose');
     await project.sh('docker compose up --wait; docker compose exec server-1 lictor kv put color blue');
-    const [running, ca] = [await project.compose('ps', '--services'), await readSecret(project, 'ca.pem')];
+    const [running, ca] = [await project.compose('ps', '--services'), await project.secretOf('server-1', 'ca.pem')];
 
     await engine.stop();
     // An older engine may start a container before the owner of its network, and does not try again (moby/moby#50326).
@@ -63,17 +63,19 @@ describe.runIf(IS_DEEP && prepareImage(IMAGE) === undefined)('the compose cluste
     expect(await project.compose('ps', '--services')).toBe(running);
     await project.callerSays(/echo: hello/);
 
+    const management = await project.secretOf('server-1', 'management.token');
     await project.sh('deploy/compose/secrets.sh; docker compose down');
     project.env['LICTOR_SUBNET'] = '10.85.7';
     await project.compose('up', '--wait');
-    expect(await readSecret(project, 'ca.pem')).not.toBe(ca);
+    expect(await project.secretOf('server-1', 'ca.pem')).not.toBe(ca);
+    expect(await project.secretOf('server-1', 'management.token')).toBe(management);
     expect(await project.sh('docker compose exec server-1 lictor kv get color')).toBe('blue\n');
     await expect(project.sh('echo "bogus = 1" >deploy/compose/config/typo.hcl; docker compose run --rm secrets')).rejects.toThrow(
       /typo\.hcl:1/,
     );
     await project.sh('echo "log_level = \\"warn\\"" >deploy/compose/config/typo.hcl; docker compose run --rm secrets');
     const keyring = await until(() => project.sh('docker compose exec server-1 lictor keyring -list'), 'the keys are listed', PATIENT);
-    expect(keyring).toContain(await readSecret(project, 'gossip.key'));
+    expect(keyring).toContain(await project.secretOf('server-1', 'gossip.key'));
 
     await project.sh(`id=$(docker compose exec echo-sidecar lictor acl token read -self | awk '/AccessorID/ { print $2 }')
       docker compose exec server-1 lictor acl token delete -accessor-id "$id"
@@ -110,10 +112,6 @@ function createProject(): ComposeProject {
     await project.remove();
   });
   return project;
-}
-
-async function readSecret(project: ComposeProject, file: string): Promise<string> {
-  return (await project.compose('exec', 'server-1', 'cat', `/lictor/secrets/${file}`)).trim();
 }
 
 /** An engine with its own network, mounts and directories, so that a restart does not affect other tests. */

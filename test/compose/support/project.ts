@@ -47,6 +47,10 @@ export class ComposeProject {
     return this.sh('docker compose "$@"', ...args);
   }
 
+  async secretOf(service: string, file: string): Promise<string> {
+    return (await this.compose('exec', '-T', service, 'cat', `/lictor/secrets/${file}`)).trim();
+  }
+
   /** Returns the caller's log lines, one a second, from now until they match `pattern`. */
   callerSays(pattern: RegExp): Promise<string> {
     const since = new Date().toISOString();
